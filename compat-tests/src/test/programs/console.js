@@ -61,6 +61,7 @@ async function showsTheActivityOfOtherNodes(page) {
   for (const chart of ['requests', 'latency', 'errors', 'disk']) {
     await sees(page, `#chart-${chart} output`, /[1-9]/);
   }
+  await sees(page, '#round-trips tr', /^n2[\d.]+ [µm]?s–[\d.]+ [µm]?s$/);
   await sees(page, '#hot', 'price:today');
   await sees(page, '#slow tr', /n2(get|set) /);
 }

@@ -37,7 +37,8 @@ function nodeRow(node, colour) {
     html('span', { class: `swatch ${colour} ${node.state}` }), node.name);
   return html('tr', {}, html('th', { scope: 'row' }, button), cell(html('span', { class: `state ${node.state}` }, node.state)),
     cell(node.zone), cell(node.address), number(count(node.slots)), number(count(node.keys)), number(bytes(node.diskBytes)),
-    number(count(node.figures?.clients)), number(compact(requests)), number(micros(p99)), number(count(hints)));
+    number(count(node.figures?.clients)), number(compact(requests)), number(micros(p99)),
+    number(micros(node.figures?.syncMicros || null)), number(count(hints)));
 }
 
 /** In a list that is too long to see at once, the nodes that are not up come first. */
@@ -45,6 +46,18 @@ function showTable({ nodes }) {
   const colour = colours(nodes);
   const ordered = nodes.length > 10 ? nodes.toSorted((a, b) => (a.state === 'up') - (b.state === 'up')) : nodes;
   update(byId('nodes'), ordered.map(node => nodeRow(node, colour.get(node.id))));
+}
+
+function showLayout({ roundTrips, tolerance }) {
+  const { between = 'nodes', names = [], micros: times, longest } = roundTrips ?? {};
+  byId('layout').hidden = !roundTrips && tolerance.length === 0;
+  byId('between').textContent = `between ${between}${longest
+    ? `, as medians. The longest is ${micros(longest.micros)}, from ${longest.from} to ${longest.to}` : ''}`;
+  update(byId('targets'),
+    [html('tr', {}, html('th', {}, 'from'), ...names.map(name => html('th', { class: 'number' }, name)))]);
+  update(byId('round-trips'), names.map((name, from) => html('tr', {}, html('th', { scope: 'row' }, name),
+    ...times[from].map(time => number(micros(time < 0 ? null : time))))));
+  update(byId('tolerance'), tolerance.map(line => html('p', {}, line)));
 }
 
 function showChange({ topology, nodes }) {
@@ -67,7 +80,7 @@ function show() {
   const node = cluster.nodes.find(it => it.id === chosen);
   chosen = node?.id ?? null;
   byId('scope').textContent = node ? `of ${node.name}` : 'of all nodes';
-  [showSummary, showTable, showChange, showHotKeys].forEach(part => part(cluster));
+  [showSummary, showTable, showLayout, showChange, showHotKeys].forEach(part => part(cluster));
   showNodes(cluster.nodes, chosen);
   showCharts(chosen);
 }

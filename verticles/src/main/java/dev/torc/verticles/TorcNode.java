@@ -242,7 +242,9 @@ public final class TorcNode {
     gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
-            config.cluster().replicas(), config.cluster().expect() == 1 && !config.topology().join(), this::load,
+            config.cluster().replicas(),
+            config.cluster().readLevel().isLocal() && config.cluster().writeLevel().isLocal(),
+            config.cluster().expect() == 1 && !config.topology().join(), this::load,
             fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
     var instances = new DeploymentOptions().setInstances(config.loops().eventLoops());
@@ -267,7 +269,7 @@ public final class TorcNode {
         .compose(open -> gossip.announce(Member.Service.SERVING))
         .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, loops.getFirst().readProbe()::trouble,
             new ConsoleRoutes(vertx, state, loops.getFirst().keyLookup()), () -> {
-              metrics.refresh(state.view(), state.rounds());
+              metrics.refresh(state);
               return registry.scrape();
             })))
         .onSuccess(deployed -> orderlyStop = new OrderlyStop(vertx, state, gossip, loops))

@@ -6,6 +6,7 @@ import dev.torc.cli.ring.Repairs;
 import dev.torc.cli.ring.RingJson;
 import dev.torc.cli.ring.RingTable;
 import dev.torc.cli.ring.RingView;
+import dev.torc.cli.ring.RoundTrips;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -48,8 +49,11 @@ public final class StatusCommand implements Callable<Integer> {
     if (!view.ready()) {
       out.println("This node is not ready: it has not met the other nodes that form the cluster.");
     }
-    out.print(RingTable.render(view, node.login().tls().isPresent()));
-    Repairs.ask(view, node.login()).lines().forEach(out::println);
+    var repairs = Repairs.ask(view, node.login());
+    out.print(RingTable.render(repairs.views(), node.login().tls().isPresent()));
+    out.print(RoundTrips.render(repairs.views()));
+    view.tolerance().forEach(out::println);
+    repairs.lines().forEach(out::println);
     if (view.slotsLeft() > 0) {
       out.println(view.slotsLeft() + " of 16384 slots are moving to other nodes: " + ProgramName.with("topology"));
     }

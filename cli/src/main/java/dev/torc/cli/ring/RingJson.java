@@ -18,7 +18,26 @@ public final class RingJson {
     return new JsonObject().put("node", view.name()).put("ready", view.ready()).put("healthy", isHealthy)
         .put("slots_moving", view.slotsLeft()).put("nodes", new JsonArray(nodes)).put("repairs", new JsonArray(open))
         .put("backup_age_seconds", known(view.backupAgeSeconds())).put("advice", new JsonArray(view.advice()))
-        .put("warnings", new JsonArray(view.warnings())).encodePrettily();
+        .put("warnings", new JsonArray(view.warnings()))
+        .put("can_lose", JsonObject.of("zones", losses(view, "zones"), "data_centers", losses(view, "data_centers")))
+        .encodePrettily();
+  }
+
+  private static JsonObject losses(RingView view, String kind) {
+    var losses = new JsonObject();
+    for (var commands : List.of("plain", "ordered")) {
+      var names = view.fields().get("can_lose_" + kind + "_" + commands);
+      losses.put(commands,
+          names == null ? null : new JsonArray(names.isEmpty() ? List.of() : List.of(names.split(",", -1))));
+    }
+    return losses;
+  }
+
+  private static JsonObject roundTrips(RingView view) {
+    var micros = new JsonObject();
+    view.nodes().stream().filter(peer -> peer.roundTripMicros() >= 0)
+        .forEach(peer -> micros.put(peer.name(), peer.roundTripMicros()));
+    return micros;
   }
 
   private static JsonObject node(RingView.Member node, Repairs repairs) {
@@ -34,6 +53,7 @@ public final class RingJson {
         .put("tls_port", node.tlsPort() > 0 ? node.tlsPort() : null)
         .put("state", node.state())
         .put("zone", node.zone())
+        .put("data_center", node.dataCenter().equals("?") ? null : node.dataCenter())
         .put("share_percent", node.sharePercent())
         .put("keys", known(node.keys()))
         .put("disk_bytes", known(node.diskBytes()))
@@ -44,6 +64,8 @@ public final class RingJson {
         .put("suspected_by",
             new JsonArray(node.suspectedBy().equals("-") ? List.of() : List.of(node.suspectedBy().split(", "))))
         .put("catching_up", own.map(view -> !view.catchingUp().equals("no")).orElse(null))
+        .put("sync_micros", own.map(view -> known(view.syncMicros())).orElse(null))
+        .put("round_trips_micros", own.map(RingJson::roundTrips).orElse(null))
         .put("hints", hints)
         .put("certificate_end", certificateEnd > 0 ? Instant.ofEpochSecond(certificateEnd).toString() : null);
   }

@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -15,30 +16,28 @@ import java.util.stream.Collectors;
 public final class RingTable {
 
   private static final List<String> HEAD = List.of("name", "address", "state", "zone", "share", "keys", "disk",
-      "uptime", "phi", "compared", "suspected by");
+      "uptime", "phi", "compared", "sync", "suspected by");
   private static final int FIRST_FIGURE = 4;
-  private static final int LAST_FIGURE = 9;
+  private static final int LAST_FIGURE = 10;
 
   private RingTable() {}
 
   /** For a client without TLS. */
   public static String render(RingView view) {
-    return render(view, false);
+    return render(List.of(view), false);
   }
 
-  /** @param isSecure whether the client has TLS. The slot map sends it to other ports */
-  public static String render(RingView view, boolean isSecure) {
+  /**
+   * @param views the first one is printed. Each one adds the sync time of its node
+   * @param isSecure whether the client has TLS. The slot map sends it to other ports
+   */
+  public static String render(List<RingView> views, boolean isSecure) {
+    var view = views.getFirst();
+    var syncs = views.stream().collect(Collectors.toMap(RingView::name, RingView::syncMicros, Math::max));
     var rows = new ArrayList<List<String>>();
     rows.add(HEAD);
-    view.nodes().forEach(node -> rows.add(cells(node)));
-    int[] widths = new int[HEAD.size()];
-    for (var row : rows) {
-      for (int i = 0; i < widths.length; i++) {
-        widths[i] = Math.max(widths[i], row.get(i).length());
-      }
-    }
-    var table = new StringBuilder();
-    rows.forEach(row -> append(table, row, widths));
+    view.nodes().forEach(node -> rows.add(cells(node, syncs.getOrDefault(node.name(), -1L))));
+    var table = new StringBuilder(align(rows, FIRST_FIGURE, LAST_FIGURE));
     var ports = view.nodes().stream().map(node -> isSecure ? node.tlsPort() : node.clusterPort())
         .filter(port -> port > 0).map(String::valueOf).collect(Collectors.joining(", "));
     if (!ports.isEmpty()) {
@@ -60,20 +59,30 @@ public final class RingTable {
     return table.toString();
   }
 
-  private static void append(StringBuilder table, List<String> row, int[] widths) {
-    var line = new StringBuilder();
-    for (int i = 0; i < widths.length; i++) {
-      String padding = " ".repeat(widths[i] - row.get(i).length());
-      line.append(i >= FIRST_FIGURE && i <= LAST_FIGURE ? padding + row.get(i) : row.get(i) + padding).append("  ");
+  static String align(List<List<String>> rows, int firstFigure, int lastFigure) {
+    int[] widths = new int[rows.getFirst().size()];
+    Arrays.setAll(widths, i -> rows.stream().mapToInt(row -> row.get(i).length()).max().orElse(0));
+    var table = new StringBuilder();
+    for (var row : rows) {
+      var line = new StringBuilder();
+      for (int i = 0; i < widths.length; i++) {
+        String padding = " ".repeat(widths[i] - row.get(i).length());
+        line.append(i >= firstFigure && i <= lastFigure ? padding + row.get(i) : row.get(i) + padding).append("  ");
+      }
+      table.append(line.toString().stripTrailing()).append('\n');
     }
-    table.append(line.toString().stripTrailing()).append('\n');
+    return table.toString();
   }
 
-  private static List<String> cells(RingView.Member node) {
+  private static List<String> cells(RingView.Member node, long syncMicros) {
     return List.of(node.name(), node.address(), node.state(), node.zone(),
         String.format(Locale.ROOT, "%.1f %%", node.sharePercent()), node.keys() < 0 ? "-" : Long.toString(node.keys()),
         bytes(node.diskBytes()), age(node.uptimeSeconds()), node.phi(),
-        age(node.comparedSeconds()), node.suspectedBy());
+        age(node.comparedSeconds()), millis(syncMicros), node.suspectedBy());
+  }
+
+  static String millis(long micros) {
+    return micros < 0 ? "-" : String.format(Locale.ROOT, "%.1f ms", micros / 1e3);
   }
 
   static String bytes(long bytes) {

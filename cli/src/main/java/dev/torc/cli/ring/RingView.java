@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The ring as one node sees it: the torc section of its INFO.
@@ -39,13 +41,14 @@ public record RingView(boolean ready, String digest, String name, String catchin
    * @param phi the suspicion level of the node, as the answer has it; a dash for the answering node
    * @param suspectedBy names with commas between; a dash for none
    * @param certificateEndSeconds since 1970; 0 if the node has no certificate
+   * @param roundTripMicros from the answering node; -1 if it is not known
    */
   record Member(String name, String id, String address, int clusterPort, int tlsPort, String state, String zone,
       double sharePercent,
       long keys,
       long hints, long comparedSeconds, long divergentKeys, boolean isApart, long diskBytes, long uptimeSeconds,
       String phi,
-      String suspectedBy, long certificateEndSeconds) {
+      String suspectedBy, long certificateEndSeconds, String dataCenter, long roundTripMicros) {
 
     boolean isUp() { return state.equals("up"); }
 
@@ -72,7 +75,8 @@ public record RingView(boolean ready, String digest, String name, String catchin
           number(fields, "compared_s", -1), number(fields, "divergent", 0), fields.containsKey("apart"),
           number(fields, "disk_bytes", -1),
           number(fields, "uptime_s", -1), text(fields, "phi"), text(fields, "suspected_by").replace("|", ", "),
-          number(fields, "certificate_end", 0));
+          number(fields, "certificate_end", 0), fields.getOrDefault("data_center", "?"),
+          number(fields, "round_trip_us", -1));
     }
 
     private static String text(Map<String, String> fields, String name) {
@@ -123,6 +127,17 @@ public record RingView(boolean ready, String digest, String name, String catchin
   /** Of the newest backup at a target; -1 if none is known. */
   long backupAgeSeconds() {
     return Long.parseLong(field("backup_age_s").orElse("-1"));
+  }
+
+  /** How long the node's recent syncs took; -1 if that is not known. */
+  long syncMicros() {
+    return field("sync_us").map(Long::parseLong).filter(micros -> micros > 0).orElse(-1L);
+  }
+
+  /** Which zones and data centres the cluster can lose, as sentences. */
+  public List<String> tolerance() {
+    return Stream.iterate(0, number -> number + 1).map(number -> fields.get("tolerance" + number))
+        .takeWhile(Objects::nonNull).toList();
   }
 
   /** Empty if the line is empty, or the node's release lacks it. */

@@ -25,9 +25,22 @@ class RingJsonTest {
         {"name": "n2", "id": "b", "address": "h:7002", "cluster_port": null, "tls_port": 6380, "state": "down",
          "zone": "y", "share_percent": 50.0, "keys": null, "disk_bytes": 2048, "uptime_seconds": null,
          "compared_seconds": null, "phi": 12.5, "suspected_by": ["n1", "n3"], "catching_up": null, "hints": 4,
+         "data_center": null, "sync_micros": null, "round_trips_micros": null,
          "certificate_end": "1970-01-02T00:00:00Z"}"""));
     assertThat(status.getJsonArray("repairs")).containsExactly("n1 keeps 4 records for n2.");
     assertThat(status.getJsonArray("warnings")).containsExactly("a \"quoted\" text");
+  }
+
+  @Test
+  void eachNodeHasItsOwnTimesAndTheClusterItsLosses() {
+    var status = render(HEAD + "node_name:n1\nsync_us:2100\ncan_lose_zones_plain:y,z\ncan_lose_zones_ordered:\n" + FIRST
+        + "node1:name=n2,id=b,state=up,round_trip_us=700\n");
+
+    var first = status.getJsonArray("nodes").getJsonObject(0);
+    assertThat(first.getLong("sync_micros")).isEqualTo(2_100);
+    assertThat(first.getJsonObject("round_trips_micros").encode()).isEqualTo("{\"n2\":700}");
+    assertThat(status.getJsonObject("can_lose")).isEqualTo(new JsonObject("""
+        {"zones": {"plain": ["y", "z"], "ordered": []}, "data_centers": {"plain": null, "ordered": null}}"""));
   }
 
   @Test

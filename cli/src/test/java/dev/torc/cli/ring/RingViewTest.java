@@ -25,12 +25,12 @@ class RingViewTest {
         List.of(
             new RingView.Member("n1", "00000000000000aa", "127.0.0.1:7001", 0, 0, "up", "default", 50.25, 12, 0, -1, 0,
                 false, 12_345, 33,
-                "0.3", "-", 0),
+                "0.3", "-", 0, "?", -1),
             new RingView.Member("node-two", "00000000000000bb", "[::1]:7002", 9002, 7102, "down", "r2", 49.75, -1, 7, 4,
                 2,
                 false,
                 -1, -1,
-                "12.5", "n1, n3", 0)),
+                "12.5", "n1, n3", 0, "?", -1)),
         Map.of()));
     assertThat(RingView.parse(INFO).isUp(7001)).isTrue();
     assertThat(RingView.parse(INFO).isUp(7002)).isFalse();
@@ -44,9 +44,9 @@ class RingViewTest {
   @Test
   void theTableAlignsItsColumns() {
     assertThat(RingTable.render(RingView.parse(INFO))).isEqualTo("""
-        name      address         state  zone      share  keys      disk  uptime   phi  compared  suspected by
-        n1        127.0.0.1:7001  up     default  50.3 %    12  12.1 KiB    33 s   0.3         -  -
-        node-two  [::1]:7002      down   r2       49.8 %     -         -       -  12.5       4 s  n1, n3
+        name      address         state  zone      share  keys      disk  uptime   phi  compared  sync  suspected by
+        n1        127.0.0.1:7001  up     default  50.3 %    12  12.1 KiB    33 s   0.3         -     -  -
+        node-two  [::1]:7002      down   r2       49.8 %     -         -       -  12.5       4 s     -  n1, n3
         Cluster clients are sent to port 9002; there KEYS, SCAN, DBSIZE and RANDOMKEY answer for one node's slots.
         """);
   }
@@ -71,7 +71,8 @@ class RingViewTest {
         node1:name=n2,address=b:7001,cluster_port=9001,tls_port=8381,state=down,certificate_end=1900000000
         """);
 
-    assertThat(RingTable.render(view, true)).contains("with TLS are sent to port 8380, 8381;").doesNotContain("9001")
+    assertThat(RingTable.render(List.of(view), true)).contains("with TLS are sent to port 8380, 8381;")
+        .doesNotContain("9001")
         .contains("Certificates are valid until: n1 2033-05-18, n2 2030-03-17.");
     assertThat(RingTable.render(view)).contains("Cluster clients are sent to port 9001, 9001;");
   }

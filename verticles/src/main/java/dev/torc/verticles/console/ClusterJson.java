@@ -1,5 +1,8 @@
 package dev.torc.verticles.console;
 
+import dev.torc.cluster.link.RoundTripTable;
+import dev.torc.cluster.link.RoundTripTable.Sample;
+import dev.torc.cluster.link.RoundTripTable.Site;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -45,7 +48,27 @@ final class ClusterJson {
         "ring", digest(view.ring()), "notices", new JsonArray(notices(node, view, reports)), "nodes",
         new JsonArray(nodes),
         "topology", new JsonArray(change), "slotsLeft", view.balance().slotsLeft(),
-        "hotKeys", new JsonArray(hotKeys(reports, maySee)));
+        "hotKeys", new JsonArray(hotKeys(reports, maySee)))
+        .put("tolerance", new JsonArray(node.tolerance().lines()))
+        .put("roundTrips", roundTrips(view, reports).map(ClusterJson::table).orElse(null));
+  }
+
+  private static Optional<RoundTripTable> roundTrips(ClusterView view, List<NodeFigures> reports) {
+    var sites = view.ringMembers().stream()
+        .collect(Collectors.toMap(Member::id, it -> new Site(it.name(), it.zone(), it.dataCenter())));
+    var samples = reports.stream().filter(of -> sites.containsKey(of.node()))
+        .flatMap(of -> of.roundTripsMicros().stream().filter(peer -> sites.containsKey(peer.getKey()))
+            .map(peer -> new Sample(sites.get(of.node()), sites.get(peer.getKey()), peer.getValue())))
+        .toList();
+    return RoundTripTable.of(List.copyOf(sites.values()), samples);
+  }
+
+  private static JsonObject table(RoundTripTable table) {
+    return JsonObject.of("between", table.between(), "names", new JsonArray(table.names()),
+        "micros", new JsonArray(table.micros().stream().map(JsonArray::new).toList()),
+        "longest", table.longest()
+            .map(it -> JsonObject.of("from", it.from().node(), "to", it.to().node(), "micros", it.micros()))
+            .orElse(null));
   }
 
   private static String digest(Ring ring) {
@@ -80,7 +103,7 @@ final class ClusterJson {
     of.durations().forEach(bucket -> durations.put(bucket.getKey().toString(), bucket.getValue()));
     return JsonObject.of("startedAtMillis", of.startedAtMillis(), "steadyMillis", of.steadyMillis(), "requests",
         of.requests(), "errors", of.errors(), "repairs", of.repairs(), "hints", of.hints(), "clients", of.clients(),
-        "durations", durations);
+        "durations", durations, "syncMicros", of.syncMicros());
   }
 
   /** The most urgent first. */

@@ -39,8 +39,9 @@ public final class GossipVerticle extends VerticleBase {
    *   receives the generation of a later life of this node, if peers know one; {@code onRemoved} is called if this node
    *   is no member any more; {@code onCurrent} is called when clients may be served
    */
-  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, boolean foundsAlone,
-      Supplier<NodeLoad> load, Function<Moment, Fitness> fitness, Keeping keeping, Topologies.Saved saved,
+  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, boolean hasLocalLevels,
+      boolean foundsAlone, Supplier<NodeLoad> load, Function<Moment, Fitness> fitness, Keeping keeping,
+      Topologies.Saved saved,
       BiConsumer<String, List<Member>> onRefused, BiConsumer<Long, List<Member>> onOutlived, Runnable onRemoved,
       Runnable onCurrent) {}
 
@@ -124,8 +125,8 @@ public final class GossipVerticle extends VerticleBase {
 
   private MemberAccess access() {
     return new MemberAccess(shared.key().state(),
-        around.tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L), publication.isCutOff(),
-        around.foundsAlone());
+        around.tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L),
+        publication.isCutOff(around.hasLocalLevels()), around.foundsAlone());
   }
 
   private void onPacket(DatagramPacket packet) {

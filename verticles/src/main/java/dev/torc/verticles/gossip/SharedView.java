@@ -4,9 +4,12 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Progress;
+import dev.torc.cluster.topology.Tolerance;
 import dev.torc.engine.config.EngineException;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.security.ClusterKey;
 import io.vertx.core.Context;
 import java.util.List;
@@ -31,11 +34,14 @@ public final class SharedView {
   private final LinkReports links = new LinkReports();
   private volatile ClusterView current;
   private volatile CouncilState council = CouncilState.NONE;
+  private volatile Judged judged;
   private volatile Receiver receiver;
   private volatile Topologies topologies;
   private volatile BiConsumer<List<NodeId>, PeerMessage> outlet = (nodes, lost) -> {};
 
   private record Receiver(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries) {}
+
+  private record Judged(Ring ring, Tolerance tolerance) {}
 
   private record Follower(Context context, Consumer<ClusterView> listener) {}
 
@@ -54,6 +60,18 @@ public final class SharedView {
 
   public ClusterView current() {
     return current;
+  }
+
+  /** It is computed once for each ring, so the levels must always be the same. */
+  @SuppressWarnings("ReferenceEquality")
+  public Tolerance tolerance(Level read, Level write) {
+    var ring = current.ring();
+    var latest = judged;
+    if (latest == null || latest.ring != ring) {
+      latest = new Judged(ring, Tolerance.of(ring, read, write));
+      judged = latest;
+    }
+    return latest.tolerance;
   }
 
   /** Why the council cannot vote, and what to do; empty if it can. */

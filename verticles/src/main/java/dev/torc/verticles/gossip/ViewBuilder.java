@@ -1,5 +1,6 @@
 package dev.torc.verticles.gossip;
 
+import dev.torc.cluster.fitness.CutOff;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
@@ -148,11 +149,10 @@ final class ViewBuilder {
     keys.review(self, members, users, gossiper::alive);
   }
 
-  /** Whether this node cannot connect to most of the peers that it hears. */
-  boolean isCutOff() {
+  boolean isCutOff(boolean hasLocalLevels) {
     var unconnected = shared.links().unconnected();
-    return !unconnected.isEmpty() && 2 * unconnected.stream().filter(gossiper::alive).count() > members.stream()
-        .filter(it -> !it.id().equals(self.id()) && gossiper.alive(it.id())).count();
+    return !unconnected.isEmpty() && CutOff.applies(self,
+        members.stream().filter(it -> gossiper.alive(it.id())).toList(), unconnected, hasLocalLevels);
   }
 
   private List<NodeId> unconnected() {

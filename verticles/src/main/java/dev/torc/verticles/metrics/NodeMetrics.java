@@ -4,12 +4,11 @@ import dev.torc.cluster.antientropy.PairRound;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.topology.Advice;
+import dev.torc.cluster.topology.Tolerance;
 import dev.torc.engine.EngineFigures;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.AclLog;
-import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.EventCounts;
-import dev.torc.verticles.loop.ReplicaRounds;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,7 +16,9 @@ import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
@@ -25,6 +26,7 @@ import java.util.function.ToLongFunction;
 public final class NodeMetrics {
   private final MeterRegistry registry;
   private final MultiGauge phi;
+  private final MultiGauge roundTrip;
   private final MultiGauge suspected;
   private final MultiGauge divergent;
   private final MultiGauge lastRound;
@@ -32,6 +34,8 @@ public final class NodeMetrics {
   public NodeMetrics(MeterRegistry registry) {
     this.registry = registry;
     this.phi = MultiGauge.builder("torc.peer.phi").description("how unlikely a peer's silence is, as a power of ten")
+        .register(registry);
+    this.roundTrip = MultiGauge.builder("torc.peer.round.trip.seconds").description("the round trip to a peer")
         .register(registry);
     this.suspected = MultiGauge.builder("torc.peer.suspected")
         .description("1 for each node that votes a peer dead or, if it is this node, does not reach it")
@@ -44,7 +48,9 @@ public final class NodeMetrics {
   }
 
   /** Registers the rows of the peers again, because peers join and leave. */
-  public void refresh(ClusterView view, ReplicaRounds rounds) {
+  public void refresh(NodeState node) {
+    var view = node.view();
+    var rounds = node.rounds();
     var phis = new ArrayList<MultiGauge.Row<?>>();
     var votes = new ArrayList<MultiGauge.Row<?>>();
     for (var health : view.health().peers()) {
@@ -55,6 +61,9 @@ public final class NodeMetrics {
       }
     }
     phi.register(phis, true);
+    roundTrip.register(node.shared().links().roundTripsMicros().stream()
+        .map(peer -> MultiGauge.Row.of(Tags.of("peer", view.name(peer.getKey())), peer.getValue() / 1e6)).toList(),
+        true);
     suspected.register(votes, true);
     divergent.register(rounds.peers().stream().map(
         peer -> MultiGauge.Row.of(Tags.of("peer", view.name(peer)),
@@ -105,6 +114,8 @@ public final class NodeMetrics {
     gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted", node,
         state -> state.engine().liveKeys().orElse(-1));
     watchRecovery(node);
+    watchLosses(node, "zone", Tolerance::zones);
+    watchLosses(node, "data_center", Tolerance::dataCenters);
     watchAccess(node);
     gauge("torc.disk.writable", "1 while the disk accepts writes", node,
         state -> state.engine().refusal().isEmpty() ? 1 : 0);
@@ -148,6 +159,16 @@ public final class NodeMetrics {
         state -> state.view().health().unconnected().size());
     gauge("torc.cluster.key.awaited", "1 while the cluster has a password, and this node admits nodes without the key",
         node, state -> state.shared().key().isWanted() && !state.shared().key().isDemanded() ? 1 : 0);
+  }
+
+  private void watchLosses(NodeState node, String kind, Function<Tolerance, Tolerance.Losses> losses) {
+    for (boolean isOrdered : List.of(false, true)) {
+      Gauge.builder("torc.can.lose", node, state -> {
+        var it = losses.apply(state.tolerance());
+        return !it.all().isEmpty() && it.all().equals(isOrdered ? it.ordered() : it.plain()) ? 1 : 0;
+      }).tags("any", kind, "commands", isOrdered ? "ordered" : "plain").strongReference(true)
+          .description("1 if these commands survive the loss of any one zone, or data centre").register(registry);
+    }
   }
 
   private void watchRecovery(NodeState node) {

@@ -13,6 +13,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,10 +41,18 @@ class NodeMetricsTest {
 
   @Test
   void eachPeerHasItsPhiAndTheNodesThatSuspectIt() {
-    metrics.refresh(node.state.view(), node.state.rounds());
+    metrics.refresh(node.state);
     assertThat(lines()).contains("torc_peer_phi{peer=\"n2\"} 9.25", "torc_peer_phi{peer=\"n3\"} 0.5",
         "torc_peer_suspected{by=\"n1\",peer=\"n2\"} 1.0", "torc_peer_suspected{by=\"n3\",peer=\"n2\"} 1.0")
         .noneMatch(line -> line.startsWith("torc_peer_suspected") && line.contains("peer=\"n3\""));
+  }
+
+  @Test
+  void roundTripsAndTheLossesThatTheClusterSurvivesAreMetrics() {
+    node.state.shared().links().onDistances(0, List.of(Map.entry(StateFixture.N3, 70_000L)));
+    metrics.refresh(node.state);
+    assertThat(lines()).contains("torc_peer_round_trip_seconds{peer=\"n3\"} 0.07",
+        "torc_can_lose{any=\"zone\",commands=\"ordered\"} 0.0");
   }
 
   @Test
@@ -72,7 +81,7 @@ class NodeMetricsTest {
     node.state.rounds().note(new PairRound(StateFixture.N2, true, ended - 5, ended, 12, 11, 3_000));
     node.state.rounds().note(new PairRound(StateFixture.N3, false, ended - 5, ended, 9, 4, 500));
     node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, 1_800_000_000_000L, true));
-    metrics.refresh(node.state.view(), node.state.rounds());
+    metrics.refresh(node.state);
     assertThat(lines()).contains("torc_divergent_keys{peer=\"n2\"} 12.0", "torc_antientropy_repaired_total 15.0",
         "torc_antientropy_bytes_total 3500.0", "torc_catchup_slots 100.0", "torc_catchup_slots_pending 64.0",
         "torc_catchup_records_total 1234.0", "torc_catchup_started_seconds 1.8E9", "torc_catchup_waiting 1.0")

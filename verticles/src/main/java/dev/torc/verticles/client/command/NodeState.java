@@ -3,6 +3,7 @@ package dev.torc.verticles.client.command;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.requirement.Requirements;
+import dev.torc.cluster.topology.Tolerance;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.backup.BackupHost;
@@ -54,6 +55,11 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
 
   public ClusterView view() {
     return shared.current();
+  }
+
+  /** At the configured levels. */
+  public Tolerance tolerance() {
+    return shared.tolerance(config.cluster().readLevel(), config.cluster().writeLevel());
   }
 
   public KeyRequests requests(CoordinatorShell shell) {

@@ -30,6 +30,7 @@ public final class Warnings {
       warnings.add("any node can join and read everything, because the cluster does not demand its key yet"
           + awaited(KeySpread.of(view.self(), view.members()).lacking()));
     }
+    node.tolerance().warning().ifPresent(warnings::add);
     view.health().unconnected().forEach(member -> warnings.add(view.name(member) + " gossips, but its connections with"
         + " other nodes fail; the logs name the cause, such as a certificate. Otherwise check the firewall for TCP"));
     for (var member : view.ringMembers()) {

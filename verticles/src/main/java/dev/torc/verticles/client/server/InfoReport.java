@@ -335,12 +335,14 @@ public final class InfoReport {
       line(text, "advice" + advised++, advice.text());
     }
     warnings(text);
+    tolerance(text);
     line(text, "fitness", view.fitness(view.self()).complaint().orElse("is fit").substring("is ".length()));
     line(text, "cluster_key", keyState(view));
     line(text, "replicas", view.isFormed() ? view.ring().replicas() : config.cluster().replicas());
     line(text, "read_level", config.cluster().readLevel());
     line(text, "write_level", config.cluster().writeLevel());
     line(text, "fsync", config.engine().fsync().name().toLowerCase(Locale.ROOT));
+    line(text, "sync_us", node.engine().syncs().recentMicros());
     line(text, "disk", node.engine().refusal().orElse("ok"));
     line(text, "catching_up", catchingUp());
     line(text, "slots_unproven", node.upkeep().proof().unproven().size());
@@ -352,6 +354,22 @@ public final class InfoReport {
     line(text, "hints_pending", node.hints().tally().owners().stream().mapToLong(Owed::hints).sum());
     line(text, "hints_bytes", node.hints().tally().bytes());
     line(text, "antientropy_interval_s", config.antiEntropy().intervalMillis() / 1000);
+    nodes(text, view);
+  }
+
+  private void tolerance(StringBuilder text) {
+    var tolerance = node.tolerance();
+    line(text, "can_lose_zones_plain", String.join(",", tolerance.zones().plain()));
+    line(text, "can_lose_zones_ordered", String.join(",", tolerance.zones().ordered()));
+    line(text, "can_lose_data_centers_plain", String.join(",", tolerance.dataCenters().plain()));
+    line(text, "can_lose_data_centers_ordered", String.join(",", tolerance.dataCenters().ordered()));
+    int number = 0;
+    for (var sentence : tolerance.lines()) {
+      line(text, "tolerance" + number++, sentence);
+    }
+  }
+
+  private void nodes(StringBuilder text, ClusterView view) {
     var partners = partners(view);
     int number = 0;
     for (var member : view.ringMembers()) {
@@ -415,7 +433,7 @@ public final class InfoReport {
     return "name=" + member.name() + ",id=" + member.id() + ",address=" + member.host() + ":" + member.clientPort()
         + ",cluster_port=" + member.ports().cluster() + ",tls_port=" + member.ports().tls() + ",state=" + state
         + ",zone="
-        + member.zone() + ",share="
+        + member.zone() + ",data_center=" + member.dataCenter() + roundTrip(member.id()) + ",share="
         + String.format(Locale.ROOT, "%.1f", view.isFormed() ? 100 * view.ring().share(member.id()) : 0) + ",keys="
         + keys
         + ",hints=" + node.hints().of(member.id()) + compared(member.id(), partners) + ",disk_bytes=" + disk
@@ -424,6 +442,11 @@ public final class InfoReport {
         + (member.access().certificateEndSeconds() == 0
             ? ""
             : ",certificate_end=" + member.access().certificateEndSeconds());
+  }
+
+  private String roundTrip(NodeId peer) {
+    return node.shared().links().roundTripsMicros().stream().filter(it -> it.getKey().equals(peer)).findFirst()
+        .map(it -> ",round_trip_us=" + it.getValue()).orElse("");
   }
 
   /**

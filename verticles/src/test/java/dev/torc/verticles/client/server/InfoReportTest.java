@@ -11,6 +11,7 @@ import dev.torc.verticles.StateFixture;
 import dev.torc.verticles.time.SystemClock;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -39,6 +40,13 @@ class InfoReportTest {
     assertThat(line("node0:")).contains("name=n1,", ",state=up,").doesNotContain("phi=", "suspected_by=");
     assertThat(line("node1:")).contains("name=n2,", ",state=suspect,").endsWith(",phi=9.3,suspected_by=n1|n3");
     assertThat(line("node2:")).contains("name=n3,", ",state=up,").endsWith(",phi=0.5,suspected_by=");
+  }
+
+  @Test
+  void aMeasuredPeerHasItsRoundTrip() {
+    node.state.shared().links().onDistances(0, List.of(Map.entry(StateFixture.N3, 70_000L)));
+    assertThat(line("node2:")).contains(",zone=z,data_center=d,round_trip_us=70000,");
+    assertThat(line("node1:")).doesNotContain("round_trip_us");
   }
 
   @Test
