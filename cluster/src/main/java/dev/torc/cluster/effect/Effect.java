@@ -83,6 +83,8 @@ public sealed interface Effect {
     BATCH_RECOVERED,
     /** A batch was committed in one round trip, because all replicas voted yes. */
     BATCH_FAST,
+    /** A batch was committed in one round trip, by its executor and the nearest other replica. */
+    BATCH_NEAR,
     /** A batch was committed by a majority, in two round trips. */
     BATCH_SLOW,
     /** A batch was aborted, because another one locked a key. */

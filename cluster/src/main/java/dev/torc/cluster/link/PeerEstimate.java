@@ -12,6 +12,7 @@ import java.util.Arrays;
  * {@link #WINDOW} answers all counts are halved. Nothing is allocated after the start.
  */
 final class PeerEstimate {
+  static final int LATE_VOTES = 4;
   static final int WINDOW = 512;
   /** With fewer answers there is no p99. */
   static final int ENOUGH = 32;
@@ -40,6 +41,8 @@ final class PeerEstimate {
   Probation probation;
   /** When its ledger or one of its executors has last answered. */
   long orderedAnswerAt = Long.MIN_VALUE / 2;
+  /** A late vote adds one, and a vote in time takes one away. */
+  int lateVotes;
 
   /** @param lateAnswers after so many late answers without a series of quick ones between them, the node is slow */
   PeerEstimate(int lateAnswers) {

@@ -131,6 +131,17 @@ public final class PeerEstimates {
     return now.steadyMillis() - of(node).orderedAnswerAt;
   }
 
+  /** @param isLate whether the node's vote on a batch has come much later than those of a majority, or not at all */
+  public void onVote(NodeId node, boolean isLate) {
+    var estimate = of(node);
+    estimate.lateVotes = Math.clamp(estimate.lateVotes + (isLate ? 1L : -1L), 0, 2 * PeerEstimate.LATE_VOTES);
+  }
+
+  /** The ledger of a node may hang while its link and its shards answer. */
+  public boolean votesLate(NodeId node) {
+    return of(node).lateVotes >= PeerEstimate.LATE_VOTES;
+  }
+
   /** The node has not served a request as its executor. Other nodes execute in its place for a while. */
   public void onPassedOver(NodeId node, Moment now) {
     var estimate = of(node);

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  */
 public final class Remoteness {
   /** Step 0 ends here, and each further step ends at twice the time. A busy machine alone stays below it. */
-  private static final long FIRST_STEP_MICROS = 12_000;
+  public static final long FIRST_STEP_MICROS = 12_000;
   /** A step is left only when the time is beyond its limits by this factor. */
   private static final double HYSTERESIS = 1.25;
   private static final int MAX_STEP = 7;

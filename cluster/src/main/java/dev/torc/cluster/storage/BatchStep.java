@@ -18,11 +18,19 @@ import java.util.OptionalLong;
 public sealed interface BatchStep extends StoreStep {
 
   /**
-   * Asks for a vote. The answer is {@link BatchAnswer.Yes} after the batch is on disk and its keys are locked.
+   * Asks for a vote. The answer is {@link BatchAnswer.Yes} after the batch is on disk and its keys are locked. If the
+   * replica knows by an {@link End} that the batch is committed, it merges the writes without a vote. The answer is
+   * then {@link StoreAnswer.Confirmed}.
    *
    * @param isRepeated whether earlier batches of these requests have found the keys changed
+   * @param isNear whether the executor has synced its own yes, and one more is a majority of each key. A yes then also
+   *   accepts {@link Proposal#NEAR}. From format 5 on
    */
-  record Prepare(Batch batch, boolean isRepeated) implements BatchStep {
+  record Prepare(Batch batch, boolean isRepeated, boolean isNear) implements BatchStep {
+    public Prepare(Batch batch, boolean isRepeated) {
+      this(batch, isRepeated, false);
+    }
+
     @Override
     public long valueBytes() {
       return batch.bytes();
@@ -82,7 +90,8 @@ public sealed interface BatchStep extends StoreStep {
   /**
    * The outcome. The replica merges the writes of a committed batch, and releases the locks.
    *
-   * @param batch for a replica that may not have stored it
+   * @param batch for a replica that may not have stored it. Without it, a commit waits for the replica's vote from
+   *   format 5 on. The answer then says nothing about the writes, unless the replica had voted yes
    */
   record End(long id, Verdict verdict, Optional<Batch> batch) implements BatchStep {
     @Override

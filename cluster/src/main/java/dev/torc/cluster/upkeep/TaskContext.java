@@ -32,6 +32,11 @@ public interface TaskContext {
   /** Whether a request to the node would be sent now. Always true for this node itself. */
   boolean isLive(NodeId node);
 
+  /** The round-trip time of the network to the farthest of these nodes that are live. */
+  default long farthestMillis(List<NodeId> nodes) {
+    return 0;
+  }
+
   RandomGenerator random();
 
   /**

@@ -2,6 +2,7 @@ package dev.torc.cluster.upkeep;
 
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /**
@@ -47,6 +49,7 @@ public final class Upkeep {
   private final TreeSet<NodeId> live = new TreeSet<>();
   private Ring ring = Ring.empty();
   private int format = Format.CURRENT;
+  private ToLongFunction<List<NodeId>> farthestMillis = nodes -> 0;
   private long nextId;
 
   /** @param clock the clock of this node's coordinator; its readings go with the messages */
@@ -56,6 +59,11 @@ public final class Upkeep {
     this.random = random;
     this.tasks = List.copyOf(tasks);
     this.nextId = random.nextLong();
+  }
+
+  /** @param estimates of the same event loop. Until this is called, no node has a distance */
+  public void follow(PeerEstimates estimates) {
+    farthestMillis = estimates::farthestMillis;
   }
 
   public List<Effect> onTick(Moment now) {
@@ -199,6 +207,11 @@ public final class Upkeep {
     @Override
     public boolean isLive(NodeId node) {
       return node.equals(self) || live.contains(node);
+    }
+
+    @Override
+    public long farthestMillis(List<NodeId> nodes) {
+      return farthestMillis.applyAsLong(nodes.stream().filter(live::contains).toList());
     }
 
     @Override

@@ -46,6 +46,8 @@ public final class BatchCodec {
   private static final int STAGE = 10;
   private static final int PREPARE_STAGED = 11;
   private static final int LONG_CLAIM = 12;
+  /** From format 5 on. The mark is never left out, because the executor relies on it. */
+  private static final int PREPARE_NEAR = 13;
 
   private static final int YES = 1;
   private static final int CONFLICTING = 2;
@@ -65,7 +67,8 @@ public final class BatchCodec {
 
   static void write(BatchStep step, ByteWriter out) {
     switch (step) {
-      case BatchStep.Prepare it -> write(it.batch(), out.u8(PREPARE).bool(it.isRepeated()));
+      case BatchStep.Prepare it ->
+        write(it.batch(), out.u8(it.isNear() ? PREPARE_NEAR : PREPARE).bool(it.isRepeated()));
       case BatchStep.Check it ->
         out.u8(CHECK).varint(it.epoch()).all(it.keys(), BatchCodec::write).bool(it.isRepeated());
       case BatchStep.Recover it -> write(it.header(), out.u8(RECOVER)).i64(it.ballot()).i64(it.untilMillis());
@@ -91,9 +94,9 @@ public final class BatchCodec {
   static BatchStep readStep(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case PREPARE -> {
+      case PREPARE, PREPARE_NEAR -> {
         boolean isRepeated = in.bool();
-        yield new BatchStep.Prepare(readBatch(in), isRepeated);
+        yield new BatchStep.Prepare(readBatch(in), isRepeated, kind == PREPARE_NEAR);
       }
       case CHECK -> new BatchStep.Check(in.varint(), in.all(BatchCodec::readPart), in.bool());
       case RECOVER -> new BatchStep.Recover(readHeader(in), in.i64(), in.i64());

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * <p>
  * A batch gets more patience on a busy cluster. That does not count once one of its voters is down, because the
- * executor is usually a voter.
+ * executor is usually a voter. The two round trips to the other voters still count.
  */
 public final class LedgerWatch implements BackgroundTask {
   private static final long REVIEW_MILLIS = 20;
@@ -31,6 +31,9 @@ public final class LedgerWatch implements BackgroundTask {
 
   private final LedgerState ledger;
   private final Map<Long, Recovery> recoveries = new LinkedHashMap<>();
+
+  /** Since when each batch with a voter that is down has been older than the least patience. */
+  private final Map<Long, Long> suspectSinceMillis = new LinkedHashMap<>();
   private boolean isReviewing;
   private long nextReviewMillis = Long.MIN_VALUE;
   private long nextForgetMillis = Long.MIN_VALUE;
@@ -56,11 +59,19 @@ public final class LedgerWatch implements BackgroundTask {
     context.ask(context.self(), new BatchStep.Review(forgets), TIMEOUT_MILLIS, (answer, later) -> {
       isReviewing = false;
       if (answer instanceof BatchAnswer.Reviewed reviewed) {
-        recover(Stream.concat(reviewed.overdue().stream(),
-            reviewed.suspect().stream().filter(it -> !it.voters().stream().allMatch(later::isLive))).toList(), later);
+        recover(Stream.concat(reviewed.overdue().stream(), orphans(reviewed.suspect(), later)).toList(), later);
         forget(reviewed.voters(), later);
       }
     });
+  }
+
+  private Stream<BatchHeader> orphans(List<BatchHeader> suspect, TaskContext context) {
+    long now = context.now().steadyMillis();
+    var withDown = suspect.stream().filter(it -> !it.voters().stream().allMatch(context::isLive)).toList();
+    suspectSinceMillis.keySet().retainAll(new TreeSet<>(withDown.stream().map(BatchHeader::id).toList()));
+    withDown.forEach(it -> suspectSinceMillis.putIfAbsent(it.id(), now));
+    return withDown.stream()
+        .filter(it -> now - suspectSinceMillis.get(it.id()) >= 2 * context.farthestMillis(it.voters()));
   }
 
   private void recover(List<BatchHeader> overdue, TaskContext context) {

@@ -50,21 +50,23 @@ final class Recovery {
     this.replicas = BatchHeader.replicas(header.places());
   }
 
-  /** The lock is still there. Starts another round, unless the last one may still succeed. */
+  /** The lock is still there. Starts another round, unless the last one may still succeed in its two round trips. */
   void goOn(TaskContext context) {
     long now = context.now().steadyMillis();
     if (now >= nextMillis) {
+      long networkMillis = 2 * context.farthestMillis(replicas);
       long pause = Math.min(LONGEST_PAUSE_MILLIS,
-          Math.max(FIRST_PAUSE_MILLIS, header.patienceMillis() / 2) << Math.min(rounds++, 5));
-      nextMillis = now + pause + context.random().nextLong(pause);
+          Math.max(FIRST_PAUSE_MILLIS, (header.patienceMillis() - networkMillis) / 2) << Math.min(rounds++, 5));
+      nextMillis = now + networkMillis + pause + context.random().nextLong(pause);
       greatestBallot = ((greatestBallot >>> Integer.SIZE) + 1) << Integer.SIZE
           | Integer.toUnsignedLong(context.random().nextInt());
-      new Round(greatestBallot, context.now().wallMillis() + ROUND_MILLIS).begin(context);
+      new Round(greatestBallot, networkMillis, context).begin(context);
     }
   }
 
   private final class Round {
     private final long ballot;
+    private final long networkMillis;
     private final long untilMillis;
     private final Set<NodeId> asked = new TreeSet<>(replicas);
     private final Map<NodeId, BatchAnswer.Promised> promises = new TreeMap<>();
@@ -76,9 +78,10 @@ final class Recovery {
     private boolean hasProposed;
     private boolean hasEnded;
 
-    private Round(long ballot, long untilMillis) {
+    private Round(long ballot, long networkMillis, TaskContext context) {
       this.ballot = ballot;
-      this.untilMillis = untilMillis;
+      this.networkMillis = networkMillis;
+      this.untilMillis = context.now().wallMillis() + networkMillis + ROUND_MILLIS;
     }
 
     private void begin(TaskContext context) {
@@ -120,7 +123,7 @@ final class Recovery {
         greatestBallot = Math.max(greatestBallot, preempted.ballot());
         // The first round knows no ballot. The greater one may be of a process that has ended long ago.
         if (rounds == 1) {
-          nextMillis = Math.min(nextMillis, context.now().steadyMillis() + 2 * FIRST_PAUSE_MILLIS);
+          nextMillis = Math.min(nextMillis, context.now().steadyMillis() + networkMillis + 2 * FIRST_PAUSE_MILLIS);
         }
       }
     }

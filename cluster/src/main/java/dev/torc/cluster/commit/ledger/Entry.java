@@ -26,8 +26,10 @@ record Entry(Batch batch, boolean hasVotedYes, long promised, Optional<Proposal>
     return new Entry(batch.withoutKeys(), false, Proposal.EXECUTOR, Optional.empty(), Optional.empty());
   }
 
-  static Entry voted(Batch batch) {
-    return new Entry(batch, true, Proposal.EXECUTOR, Optional.empty(), Optional.empty());
+  /** Only for a batch without an entry, so it replaces no promise and no accepted proposal. */
+  static Entry voted(Batch batch, boolean isNear) {
+    return new Entry(batch, true, Proposal.EXECUTOR, isNear ? Optional.of(Proposal.NEAR) : Optional.empty(),
+        Optional.empty());
   }
 
   BatchHeader header() {

@@ -14,6 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -154,6 +155,16 @@ public final class KeyLocks {
 
   private boolean isContended(Key key, Moment now) {
     return !contended.isEmpty() && contended.getOrDefault(key, Long.MIN_VALUE) > now.steadyMillis();
+  }
+
+  /** Whether one of these batches locks one of the keys. */
+  boolean isAnyLockedBy(Predicate<Long> batch, List<KeyPart> parts) {
+    for (var part : parts) {
+      if (locks.get(part.key()) instanceof Lock lock && lock.batches().stream().anyMatch(batch)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isLocked(Key key) {

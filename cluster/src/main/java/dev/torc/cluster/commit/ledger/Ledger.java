@@ -18,7 +18,9 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -83,6 +85,9 @@ public final class Ledger<T> {
   /** Votes and checks that wait for a task on their keys. */
   private List<Asked<T>> deferred = new ArrayList<>();
   private long deferredBytes;
+
+  /** The batches whose votes have just ended. An early outcome may wait for one of them. */
+  private final Deque<Long> voted = new ArrayDeque<>();
   private List<Answered<T>> answered = new ArrayList<>();
 
   /** An empty ledger. All rows must be {@linkplain #load loaded} before the first step. */
@@ -207,6 +212,7 @@ public final class Ledger<T> {
 
   /** A step that begins may conclude the task for which an earlier one waits. */
   private void resumeDeferred(Moment now) {
+    endVoted(now);
     while (!deferred.isEmpty() && deferred.stream().anyMatch(asked -> !mustWait(asked.step()))) {
       var steps = deferred;
       deferred = new ArrayList<>();
@@ -215,11 +221,37 @@ public final class Ledger<T> {
     }
   }
 
-  /** The next batch of a key follows the outcome of the last one at once, and must not meet its lock. */
+  private void endVoted(Moment now) {
+    while (!voted.isEmpty()) {
+      if (outcomes.onVoted(voted.poll(), now)) {
+        tasks.run(now);
+      }
+    }
+  }
+
+  /**
+   * The next batch of a key follows the outcome of the last one at once. It must not meet that lock, whether the last
+   * one is being merged or still voted on.
+   */
   private boolean mustWait(BatchStep step) {
+    if (tasks.size() == 0) {
+      return false;
+    }
     var batch = batchOf(step);
-    return tasks.size() > 0
-        && (tasks.mergeAny(testedKeys(step)) || (batch != null && voting.tested().contains(batch.header().id())));
+    if (batch != null && voting.tested().contains(batch.header().id())) {
+      return true;
+    }
+    return !isCommitted(step) && (tasks.mergeAny(testedKeys(step))
+        || (!voting.tested().isEmpty() && locks.isAnyLockedBy(this::isDecidedInVote, testedKeys(step))));
+  }
+
+  private boolean isDecidedInVote(long id) {
+    return voting.tested().contains(id) && (outcomes.isEarly(id) || entries.find(id) != null);
+  }
+
+  /** Whether the step asks for a vote on a batch that is committed already. */
+  private boolean isCommitted(BatchStep step) {
+    return step instanceof BatchStep.Prepare it && outcomes.isEarly(it.batch().header().id());
   }
 
   /** Null unless the step asks for a vote. */
@@ -243,6 +275,7 @@ public final class Ledger<T> {
       deferredBytes += RecordTasks.bytes(testedKeys(asked.step()));
     } else {
       perform(asked, answer -> answer(asked, answer), now);
+      endVoted(now);
     }
   }
 
@@ -255,7 +288,7 @@ public final class Ledger<T> {
 
   private void perform(Asked<T> asked, Consumer<StoreAnswer> reply, Moment now) {
     switch (asked.step()) {
-      case BatchStep.Prepare prepare -> voting.vote(prepare, 0, reply, now);
+      case BatchStep.Prepare prepare -> prepare(prepare, reply, now);
       case BatchStep.End end -> {
         // It has begun before all other steps.
       }
@@ -282,6 +315,15 @@ public final class Ledger<T> {
       }
       case BatchStep.Fence fence -> fence(asked, fence, now);
       case BatchStep.Adopt adopt -> reply.accept(adopt(adopt, now));
+    }
+  }
+
+  private void prepare(BatchStep.Prepare prepare, Consumer<StoreAnswer> reply, Moment now) {
+    if (isCommitted(prepare)) {
+      outcomes.beginEarly(prepare.batch(), reply, now);
+      tasks.run(now);
+    } else {
+      voting.vote(prepare, 0, reply.andThen(vote -> voted.add(prepare.batch().header().id())), now);
     }
   }
 

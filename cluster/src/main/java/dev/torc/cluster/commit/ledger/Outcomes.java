@@ -11,14 +11,24 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 
-/** Ends the batches of a {@link Ledger}. A batch keeps its locks until the shards have merged all its writes. */
+/**
+ * Ends the batches of a {@link Ledger}. A batch keeps its locks until the shards have merged all its writes.
+ *
+ * <p>
+ * A majority may commit a batch while this replica still votes, or before the batch has arrived. Such an <em>early</em>
+ * outcome brings no writes, so it waits for the vote.
+ */
 final class Outcomes {
   private static final StoreAnswer MERGING = busy("the pieces of the batch are being merged");
+  /** No vote follows the outcome of a batch that was refused or lost. So the oldest ones are dropped. */
+  private static final int MAX_EARLY = 4_096;
 
   private final Entries entries;
   private final StagedPieces staged;
@@ -27,6 +37,9 @@ final class Outcomes {
 
   /** The outcomes of locking batches that have met a write stall, or have further pieces. */
   private final Map<Long, BatchStep.End> stalled = new LinkedHashMap<>();
+
+  /** The committed batches whose outcomes are early. */
+  private final SequencedSet<Long> early = new LinkedHashSet<>();
 
   /** Those whose rows are not written yet. */
   private final List<BatchStep.End> unwritten = new ArrayList<>();
@@ -67,6 +80,9 @@ final class Outcomes {
       return;
     }
     boolean hasVoted = entries.isLocking(end.id());
+    if (!hasVoted && end.batch().isEmpty()) {
+      keepEarly(end.id());
+    }
     var keys = hasVoted ? entries.find(end.id()).open.batch().keys() : end.batch().map(Batch::keys).orElse(List.of());
     // A full disk takes the writes only if it has voted for them, or would.
     var unfinished = hasVoted
@@ -84,6 +100,32 @@ final class Outcomes {
     }
     tasks.add(new RecordTask(hasVoted ? RecordTask.Kind.MERGE_VOTED : RecordTask.Kind.MERGE, written,
         (answers, later) -> onMerged(end, answers, later), reply), now);
+  }
+
+  private void keepEarly(long id) {
+    var known = entries.find(id);
+    if ((known == null || known.verdict.isEmpty()) && early.add(id) && early.size() > MAX_EARLY) {
+      early.removeFirst();
+    }
+  }
+
+  boolean isEarly(long id) {
+    return !early.isEmpty() && early.contains(id);
+  }
+
+  /** The batch has come after its early outcome, so it needs no vote. */
+  void beginEarly(Batch batch, Consumer<StoreAnswer> reply, Moment now) {
+    early.remove(batch.header().id());
+    begin(new BatchStep.End(batch.header().id(), Verdict.COMMITTED, Optional.of(batch)), reply, now);
+  }
+
+  /** Begins the early outcome of the batch, if it has one and has got its yes. Returns whether it has. */
+  boolean onVoted(long id, Moment now) {
+    boolean begins = !early.isEmpty() && early.remove(id) && entries.isLocking(id);
+    if (begins) {
+      begin(new BatchStep.End(id, Verdict.COMMITTED, Optional.empty()), unasked -> {}, now);
+    }
+    return begins;
   }
 
   /** Empty if no piece is left. */

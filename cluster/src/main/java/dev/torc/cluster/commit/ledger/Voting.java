@@ -115,7 +115,7 @@ final class Voting {
       locks.unlock(id, batch.keys());
       return objection.get();
     }
-    entries.put(Entry.voted(batch), now);
+    entries.put(Entry.voted(batch, prepare.isNear()), now);
     for (var part : batch.keys()) {
       anchors.note(part, now);
     }

@@ -1,6 +1,5 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Batch;
 import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.Conflict;
 import dev.torc.cluster.commit.batch.KeptReply;
@@ -11,18 +10,12 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.ByteTime;
-import dev.torc.cluster.time.Moment;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Commits one batch: optimistic validation with a fast path, as in TAPIR (Zhang et al., 2015).
@@ -33,9 +26,8 @@ import java.util.Optional;
  * a recovery aborts only if a replica has not voted yes, or if an abort was accepted.
  * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
  * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
- * <li><b>End.</b> All voters get the outcome. A replica that has not voted yes gets the writes with it, and one that is
- * no voter, is silent or refuses them gets hints. A request with a level above a majority waits until so many replicas
- * have merged the writes.
+ * <li><b>Near path.</b> If the executor has voted before the others, its own acceptance commits: {@link NearPath}.
+ * <li><b>End.</b> All replicas get the outcome: {@link Delivery}.
  * </ol>
  *
  * <p>
@@ -43,35 +35,38 @@ import java.util.Optional;
  * this batch was committed.
  */
 final class CommitCoordination extends Coordination {
-  /** The slow path takes about this long, so the last vote is awaited no longer. */
-  private static final long LAST_VOTE_MILLIS = 10;
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
+  private static final long NEVER = Long.MAX_VALUE;
 
   /** A shorter wait is within the resolution of the clock. */
-  private static final long LEAST_LATE_MILLIS = 2;
+  private static final long MIN_LATE_MILLIS = 2;
 
   private final Draft draft;
   private final BatchHeader header;
-  private final List<KeptReply> replies = new ArrayList<>();
   private final Executor executor;
   private final Votes votes;
+  private NearPath near;
+  private boolean isRepeated;
   private long begunMillis;
-  private boolean isWaiting;
 
-  /** When a majority had voted; null before. */
-  private Moment majorityAt;
+  /** When the present wait ends. The timers of earlier waits are ignored. */
+  private long lateAtMillis = NEVER;
+
+  /** How long the votes of the majorities have taken; negative before. */
+  private long majorityMillis = -1;
 
   /** Null until the executor has proposed an outcome. */
   private Verdict proposed;
   private Votes acceptances;
 
-  /** Whether a voter has failed, so that the replicas that were left out must help to decide. */
-  private boolean asksAll;
-  private boolean isDecided;
-  private long hintsAtMillis;
+  /** Whether the acceptors other than the executor have not got the proposal. */
+  private boolean acceptsAlone;
 
-  /** The replicas that have got the outcome with a question, and have not confirmed the writes. */
-  private final List<NodeId> unconfirmed = new ArrayList<>(0);
+  /** Whether the locks are so old that the replicas start recoveries. */
+  private boolean isOverdue;
+
+  /** Null until the batch is decided. */
+  private Delivery delivery;
 
   /** @param refusals of the voters that have not taken the pieces */
   CommitCoordination(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, Executor executor,
@@ -85,69 +80,88 @@ final class CommitCoordination extends Coordination {
     refusals.forEach(votes::onAnswer);
   }
 
+  /** Clients wait for the votes, although this operation has no outcome of its own. */
+  @Override
+  public boolean isAwaited() { return delivery == null || draft.awaitsLevel(); }
+
+  // ---- Votes.
+
   @Override
   public void start(EventContext context) {
-    boolean isRepeated = false;
     for (var job : draft.jobs) {
       isRepeated |= job.id().differences > 0;
       if (job.id().keepsReply(job)) {
-        replies.add(KeptReply.of(job.id().request.id(), job.reply()));
+        draft.replies.add(KeptReply.of(job.id().request.id(), job.reply()));
       }
     }
     begunMillis = context.now().steadyMillis();
-    for (var voter : votes.awaited()) {
-      var prepare = new BatchStep.Prepare(batchOf(voter), isRepeated);
-      context.ask(this, voter,
-          draft.pieces.isEmpty() ? prepare : new BatchStep.PrepareStaged(prepare, draft.piecesOf(voter).size()));
+    context.wakeAfter(this, header.patienceMillis());
+    near = NearPath.choose(draft, header.voters(), executor.voters, context);
+    if (near == NearPath.AWAITS_OWN_VOTE) {
+      prepare(context.self(), context);
+      await(NearPath.ownDiskMillis(executor.voters), context);
+    } else {
+      votes.awaited().forEach(voter -> prepare(voter, context));
     }
     if (votes.hasNo()) {
       goOn(false, context);
     }
-    if (header.voters().size() < draft.replicas.size()) {
-      context.wakeAfter(this, header.patienceMillis());
-    }
   }
 
-  /** Clients wait for the votes, although this operation has no outcome of its own. */
-  @Override
-  public boolean isAwaited() { return !isDecided || draft.awaitsLevel(); }
+  private void prepare(NodeId voter, EventContext context) {
+    var prepare = new BatchStep.Prepare(draft.batchOf(header, voter), isRepeated,
+        near == NearPath.MARKED && !voter.equals(context.self()));
+    context.ask(this, voter,
+        draft.pieces.isEmpty() ? prepare : new BatchStep.PrepareStaged(prepare, draft.piecesOf(voter).size()));
+  }
 
-  private Batch batchOf(NodeId replica) {
-    return new Batch(header, draft.partsOf(replica), replies);
+  /** The executor's own vote has arrived, has failed, or is late. */
+  private void prepareOthers(EventContext context) {
+    near = votes.isYes(context.self()) ? NearPath.MARKED : NearPath.GIVEN_UP;
+    lateAtMillis = NEVER;
+    for (var voter : votes.awaited()) {
+      if (!voter.equals(context.self())) {
+        prepare(voter, context);
+      }
+    }
   }
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    if (isDecided) {
-      if (answer instanceof BatchAnswer.Yes) {
-        votes.onAnswer(replica, answer);
-      }
-      if (answer instanceof StoreAnswer.Confirmed && unconfirmed.remove(replica) && draft.awaitsLevel()) {
-        votes.onConfirmed(replica);
-        draft.answer(votes, context);
-      }
-      if (unconfirmed.isEmpty() || openCalls() == 0) {
-        onTimeout(context);
-      }
+    if (answer instanceof BatchAnswer.Yes yes && votes.awaited().contains(replica)) {
+      onYes(replica, yes, context);
+    }
+    if (delivery != null) {
+      delivery.onAnswer(replica, answer, context);
     } else if (answer instanceof BatchAnswer.Decided decided) {
-      end(decided.verdict(), context);
+      end(decided.verdict(), Effect.Event.BATCH_SLOW, context);
     } else {
       // A failure does not say which step it answers. If it is taken for the wrong one, that step counts as refused.
-      boolean isOfPaxos = answer instanceof BatchAnswer.Accepted || answer instanceof BatchAnswer.Preempted
-          || answer instanceof BatchAnswer.Outside
-          || !(answer instanceof BatchAnswer) && !votes.awaited().contains(replica);
-      if (answer instanceof BatchAnswer.Yes yes) {
-        onYes(replica, yes, context.now());
-      }
+      boolean isOfPaxos = Votes.isOfPaxos(answer)
+          || (!(answer instanceof BatchAnswer) && !votes.awaited().contains(replica));
       (isOfPaxos && acceptances != null ? acceptances : votes).onAnswer(replica, answer);
       goOn(false, context);
     }
   }
 
-  private void onYes(NodeId voter, BatchAnswer.Yes yes, Moment now) {
+  /** A vote that was late at the decision is counted already. */
+  private void onYes(NodeId voter, BatchAnswer.Yes yes, EventContext context) {
     executor.voters.onYes(voter, yes);
-    executor.voters.onTimed(voter, majorityAt != null && now.steadyMillis() - majorityAt.steadyMillis() > Math
-        .max(LEAST_LATE_MILLIS, majorityAt.steadyMillis() - begunMillis));
+    if (voter.equals(context.self())) {
+      executor.voters.onOwnVote(tookMillis(context));
+    }
+    boolean isLate = isLate(voter, context);
+    if (delivery == null || !isLate) {
+      context.estimates().onVote(voter, isLate);
+    }
+  }
+
+  /** Whether the vote takes twice as long as those of the majorities, and longer than its distance explains. */
+  private boolean isLate(NodeId voter, EventContext context) {
+    long afterMillis = tookMillis(context) - majorityMillis;
+    long farMillis = Voters.farMillis(List.of(voter), context);
+    return majorityMillis >= 0 && afterMillis > Math.max(MIN_LATE_MILLIS, majorityMillis)
+        && (farMillis == 0 || afterMillis > farMillis + Voters.LAST_VOTE_MILLIS);
   }
 
   @Override
@@ -157,157 +171,144 @@ final class CommitCoordination extends Coordination {
 
   /** @param isLate whether the answers that are missing are not awaited any more, if others decide without them */
   private void goOn(boolean isLate, EventContext context) {
-    if (majorityAt == null && votes.hasMajorities()) {
-      majorityAt = context.now();
+    if (majorityMillis < 0 && votes.hasMajorities()) {
+      majorityMillis = tookMillis(context);
     }
-    if (proposed != Verdict.ABORTED && draft.replicas.stream().allMatch(votes::isYes)) {
-      end(Verdict.COMMITTED, context);
+    if (near == NearPath.AWAITS_OWN_VOTE) {
+      prepareOthers(context);
+      goOn(false, context);
+    } else if (proposed != Verdict.ABORTED && draft.replicas.stream().allMatch(votes::isYes)) {
+      end(Verdict.COMMITTED, Effect.Event.BATCH_FAST, context);
     } else if (proposed != null) {
-      if (acceptances.hasMajorities()) {
-        end(proposed, context);
-      } else if (!acceptances.isPossible() || acceptances.hasNo() && isLeftToRecovery(context)) {
-        isDecided = true;
-        context.end(this);
-        executor.onUndecided(draft, votes, context);
-      }
+      countAcceptances(isLate, context);
     } else if (!votes.done.isEmpty() && draft.hasLevel() && !votes.awaited().isEmpty() && !isLate) {
       // The other answers say which replicas have the writes of the duplicate.
-      context.lateAfter(this, header.patienceMillis());
-    } else if (!votes.isPossible() || (votes.hasMajorities() || votes.hasNo()) && !awaitsVotes(isLate, context)) {
-      propose(votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED, context);
+      await(header.patienceMillis(), context);
+    } else if (!votes.isPossible() || ((votes.hasMajorities() || votes.hasNo()) && !awaitsVotes(isLate, context))) {
+      propose(context);
     }
-  }
-
-  /** The keys stay locked until a recovery begins. So a slow acceptor is worth waiting for until then. */
-  private boolean isLeftToRecovery(EventContext context) {
-    long leftMillis = begunMillis + header.patienceMillis() - context.now().steadyMillis();
-    if (leftMillis > 0) {
-      context.lateAfter(this, leftMillis);
-    }
-    return leftMillis <= 0;
   }
 
   /** Whether a missing vote is worth a short wait. One of a replica that is known to be late or unfit is not. */
   private boolean awaitsVotes(boolean isLate, EventContext context) {
     if (!draft.pieces.isEmpty()) {
       // A voter that is passed over needs all pieces again, as hints.
-      context.lateAfter(this, header.patienceMillis() / 2);
+      await(header.patienceMillis() / 2, context);
       return !isLate && !votes.awaited().isEmpty();
     }
-    var routes = executor.routes();
-    if (isLate) {
-      votes.awaited().forEach(node -> routes.onLate(node, begunMillis));
-    }
     if (votes.hasMajorities()
-        ? isLate || !mayBeFast(context)
-        : votes.awaited().stream().allMatch(node -> isGivenUp(node, context))) {
+        ? isLate || near != NearPath.NOT_TAKEN || !mayBeFast(context)
+        : votes.awaited().stream().allMatch(node -> isGivenUp(node, isLate, context))) {
       return false;
     }
-    if (!isWaiting) {
-      isWaiting = true;
-      long tookMillis = context.now().steadyMillis() - begunMillis;
-      // After a stall, the slow path is faster than the votes were.
-      context.lateAfter(this, Math.max(LAST_VOTE_MILLIS, Math.min(tookMillis, header.patienceMillis() / 3)));
-    }
+    long tookMillis = tookMillis(context);
+    // After a stall, the slow path is faster than the votes were.
+    await(Math.max(0, Voters.farMillis(votes.awaited(), context) - tookMillis)
+        + Math.max(Voters.LAST_VOTE_MILLIS, Math.min(tookMillis, header.patienceMillis() / 3)), context);
     return true;
   }
 
+  /** Whether all votes are expected before the slow path would end. */
   private boolean mayBeFast(EventContext context) {
     if (votes.hasNo() || header.voters().size() < draft.replicas.size()) {
       return false;
     }
     for (var node : votes.awaited()) {
-      if (executor.voters.isLate(node) || executor.routes().silentMillis(node, context.now()) > 0
+      if (!Voters.isPrompt(node, tookMillis(context), context)
           || (!context.fitness(node).keepsUp() && draft.hasMajorities(other -> context.fitness(other).keepsUp()))) {
         return false;
       }
     }
-    return true;
+    long leftMicros = 1_000 * (Voters.farMillis(votes.awaited(), context) - tookMillis(context));
+    return leftMicros <= 0 || !header.home().hasMajority(node -> context.estimates().distanceMicros(node) < leftMicros);
   }
 
   /**
    * A missing vote decides the batch. If the others have refused it for their own state, the next batch would need the
    * same vote. So it is awaited until a recovery would begin.
    */
-  private boolean isGivenUp(NodeId voter, EventContext context) {
-    boolean isNeeded = context.fitness(voter).keepsUp() && votes.conflicts.stream().allMatch(Conflict::differs);
-    return executor.routes().silentMillis(voter, context.now()) > (isNeeded ? header.patienceMillis() / 2 : 0);
-  }
-
-  @Override
-  public void onLate(EventContext context) {
-    isWaiting = false;
-    if (!isDecided) {
-      goOn(true, context);
+  private boolean isGivenUp(NodeId voter, boolean isLate, EventContext context) {
+    long tookMillis = tookMillis(context);
+    if (context.fitness(voter).keepsUp() && votes.conflicts.stream().allMatch(Conflict::differs)) {
+      return Math.max(tookMillis, context.silentMillis(voter)) > header.patienceMillis() / 2;
     }
+    return isLate || (context.isSlow(voter) && !Voters.isPrompt(voter, tookMillis, context));
   }
 
-  private void propose(Verdict verdict, EventContext context) {
-    proposed = verdict;
-    asksAll |= votes.failure.isPresent();
+  // ---- Ballot 0.
+
+  private void propose(EventContext context) {
+    if (proposed == null) {
+      proposed = votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED;
+    }
     // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort
     // does not wait for next owners that still copy the slot.
-    var home = verdict == Verdict.ABORTED
+    var home = proposed == Verdict.ABORTED
         ? new Place(header.home().slot(), header.home().replicas(), header.home().nodes().owned())
         : header.home();
     acceptances = new Votes(List.of(home));
-    var accept = new BatchStep.Accept(header, new Proposal(Proposal.EXECUTOR, verdict), header.keepMillis());
+    // If a voter has failed or is silent, the replicas that were left out help to decide.
+    boolean asksAll = isOverdue || votes.failure.isPresent();
     for (var acceptor : home.nodes().nodes()) {
-      if (context.isLive(acceptor) && (header.voters().contains(acceptor) || asksAll)) {
+      if (context.isLive(acceptor) && (asksAll || header.voters().contains(acceptor))) {
         acceptances.onAsked(acceptor);
-        context.ask(this, acceptor, accept);
       }
     }
-    goOn(false, context);
+    askToAccept(commitsAlone() && !isOverdue, context);
+    countAcceptances(false, context);
   }
 
-  private void end(Verdict verdict, EventContext context) {
-    isDecided = true;
-    sendOutcome(verdict, context);
-    if (unconfirmed.isEmpty()) {
-      context.end(this);
-    } else {
-      long waitMillis = context.config().hintAfterMillis() + ByteTime.millis(draft.bytes);
-      hintsAtMillis = context.now().steadyMillis() + waitMillis;
-      context.wakeAfter(this, waitMillis);
+  private boolean commitsAlone() {
+    return near == NearPath.MARKED && proposed == Verdict.COMMITTED;
+  }
+
+  private boolean mayCommitAlone(EventContext context) {
+    return commitsAlone() && acceptances.awaited().contains(context.self());
+  }
+
+  /** A proposal or its answer may be lost. So it is sent again before a recovery would begin. */
+  private void askToAccept(boolean isAlone, EventContext context) {
+    acceptsAlone = isAlone;
+    var accept = new BatchStep.Accept(header, new Proposal(Proposal.EXECUTOR, proposed), header.keepMillis());
+    for (var acceptor : isAlone ? List.of(context.self()) : acceptances.awaited()) {
+      context.ask(this, acceptor, accept);
     }
-    if (verdict == Verdict.COMMITTED) {
-      context
-          .announce(draft.replicas.stream().allMatch(votes::isYes) ? Effect.Event.BATCH_FAST : Effect.Event.BATCH_SLOW);
-      votes.awaited().forEach(voter -> executor.voters.onTimed(voter, true));
-      executor.headers.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
-      draft.jobs.forEach(job -> job.id().spend(spent()));
-      onCommitted(context);
-    } else {
+    lateAtMillis = NEVER;
+    await(isAlone ? NearPath.ownDiskMillis(executor.voters) : header.patienceMillis() / 2, context);
+  }
+
+  /** The keys stay locked until a recovery begins. So a slow acceptor is worth waiting for until then. */
+  private void countAcceptances(boolean isLate, EventContext context) {
+    if (acceptances.hasMajorities()) {
+      end(proposed, Effect.Event.BATCH_SLOW, context);
+    } else if (commitsAlone() && acceptances.isYes(context.self())) {
+      end(Verdict.COMMITTED, Effect.Event.BATCH_NEAR, context);
+    } else if ((isOverdue && acceptances.hasNo()) || (!acceptances.isPossible() && !mayCommitAlone(context))) {
+      onTimeout(context);
+    } else if (isLate || (acceptsAlone && acceptances.hasNo())) {
+      askToAccept(false, context);
+    }
+  }
+
+  // ---- The outcome.
+
+  /** @param path by which the batch is decided */
+  private void end(Verdict verdict, Effect.Event path, EventContext context) {
+    delivery = new Delivery(this, draft, header, votes, executor, begunMillis);
+    delivery.begin(verdict, context);
+    if (verdict == Verdict.ABORTED) {
       context.announce(votes.cause());
       executor.onAborted(draft, votes, context);
+      return;
     }
-  }
-
-  private void sendOutcome(Verdict verdict, EventContext context) {
-    boolean needsMerges = verdict == Verdict.COMMITTED && draft.hasLevel() && draft.pieces.isEmpty();
-    for (var replica : draft.replicas) {
-      boolean isVoter = header.voters().contains(replica) && context.isLive(replica);
-      if (votes.isYes(replica) && isVoter && needsMerges) {
-        unconfirmed.add(replica);
-        context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
-      } else if (votes.isYes(replica) && isVoter) {
-        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
-      } else if (verdict == Verdict.ABORTED && isVoter) {
-        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header))));
-      } else if (verdict == Verdict.COMMITTED && !draft.pieces.isEmpty()) {
-        // It must not record the outcome, or a repeated request would count it as a holder of the writes.
-        context.open(new PieceHints(replica, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
-      } else if (verdict == Verdict.COMMITTED && isVoter) {
-        unconfirmed.add(replica);
-        context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.of(batchOf(replica))));
-      } else if (verdict == Verdict.COMMITTED) {
-        keepHints(replica, context);
+    context.announce(path);
+    for (var voter : votes.awaited()) {
+      if (isLate(voter, context)) {
+        context.estimates().onVote(voter, true);
       }
     }
-  }
-
-  private void onCommitted(EventContext context) {
+    executor.headers.onVoted(tookMillis(context), draft.bytes);
+    draft.jobs.forEach(job -> job.id().spend(spent()));
     if (draft.pieces.isEmpty()) {
       executor.onCommitted(draft, votes, context);
     } else {
@@ -318,43 +319,56 @@ final class CommitCoordination extends Coordination {
     }
   }
 
-  private void keepHints(NodeId replica, EventContext context) {
-    for (var part : draft.partsOf(replica)) {
-      if (part.isWritten()) {
-        keeperOf(part.key(), replica, context)
-            .ifPresent(keeper -> context.tell(keeper, new HintStep.Keep(replica, part.key(), part.writes())));
-      }
+  // ---- Times.
+
+  private long tookMillis(EventContext context) {
+    return context.now().steadyMillis() - begunMillis;
+  }
+
+  /** Begins a wait, unless one has begun. */
+  private void await(long millis, EventContext context) {
+    if (lateAtMillis == NEVER) {
+      lateAtMillis = context.now().steadyMillis() + millis;
+      context.lateAfter(this, millis);
     }
   }
 
-  /**
-   * The executor may be far from the replicas of a key, or be the owner of the hint. Then one of them holds the hint.
-   */
-  static Optional<NodeId> keeperOf(Key key, NodeId owner, EventContext context) {
-    return !owner.equals(context.self()) && context.ring().isKeeper(context.self(), key.slot(), 0)
-        ? Optional.of(context.self())
-        : context.ring().preferenceList(key.slot()).nodes().stream()
-            .filter(node -> context.isLive(node) && !node.equals(owner)).findFirst();
+  @Override
+  public void onLate(EventContext context) {
+    if (delivery == null && context.now().steadyMillis() >= lateAtMillis) {
+      lateAtMillis = NEVER;
+      goOn(true, context);
+    }
   }
 
+  /** If the votes were lost, only the executor's own ledger knows when a recovery has decided the batch. */
   @Override
   public void onWake(EventContext context) {
-    if (isDecided && context.now().steadyMillis() >= hintsAtMillis && !draft.awaitsLevel()) {
-      onTimeout(context);
-    } else if (!isDecided && draft.replicas.stream().anyMatch(it -> context.isLive(it) && !votes.wasAsked(it))) {
-      asksAll = true;
-      propose(proposed != null ? proposed : votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED, context);
+    if (delivery != null) {
+      delivery.onWake(context);
+      return;
+    }
+    boolean asksMore = !isOverdue && draft.replicas.stream().anyMatch(it -> context.isLive(it) && !votes.wasAsked(it));
+    isOverdue = true;
+    context.wakeAfter(this, header.patienceMillis() / 2);
+    if (near == NearPath.AWAITS_OWN_VOTE) {
+      prepareOthers(context);
+    } else if (asksMore) {
+      propose(context);
+    } else if (proposed != null) {
+      countAcceptances(false, context);
+    } else if (votes.isYes(context.self())) {
+      prepare(context.self(), context);
     }
   }
 
   @Override
   public void onTimeout(EventContext context) {
-    context.end(this);
-    unconfirmed.forEach(replica -> keepHints(replica, context));
-    if (!isDecided) {
-      executor.onUndecided(draft, votes, context);
+    if (delivery != null) {
+      delivery.end(context);
     } else {
-      draft.jobs.stream().filter(job -> job.id().awaitsBatch()).forEach(job -> job.id().missLevel(context));
+      context.end(this);
+      executor.onUndecided(draft, votes, context);
     }
   }
 }

@@ -1,6 +1,8 @@
 package dev.torc.cluster.commit.ordered;
 
+import dev.torc.cluster.commit.batch.Batch;
 import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.commit.batch.Piece;
 import dev.torc.cluster.commit.batch.Place;
@@ -40,6 +42,9 @@ final class Draft {
   /** Enough of the places to decide on majorities. A large batch has thousands with the same replicas. */
   final List<Place> quorums;
   final List<NodeId> replicas;
+
+  /** Those that the replicas keep. They are added when the votes begin. */
+  final List<KeptReply> replies = new ArrayList<>();
   long bytes;
 
   /** What its executor counts for it, until the votes have ended. */
@@ -124,6 +129,10 @@ final class Draft {
     places.addAll(other.places);
     placeOf.addAll(other.placeOf);
     bytes += other.bytes;
+  }
+
+  Batch batchOf(BatchHeader header, NodeId replica) {
+    return new Batch(header, partsOf(replica), replies);
   }
 
   /** The keys of which the node is a replica. */

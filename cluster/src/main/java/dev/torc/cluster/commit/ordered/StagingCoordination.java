@@ -64,7 +64,8 @@ final class StagingCoordination extends Coordination {
   }
 
   private void send(NodeId voter, Bytes parts, EventContext context) {
-    open.get(voter).add(context.now().steadyMillis() + SILENT_MILLIS + ByteTime.millis(parts.size()));
+    open.get(voter).add(context.now().steadyMillis() + SILENT_MILLIS + context.estimates().roundTripMillis(voter)
+        + ByteTime.millis(parts.size()));
     context.ask(this, voter, new BatchStep.Stage(header.id(), header.epoch(), next, parts, draft.failures() > 0));
   }
 

@@ -2,9 +2,11 @@ package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +21,21 @@ import java.util.TreeMap;
  */
 final class Voters {
 
-  /** A late vote adds to a replica's score, and one in time takes away from it. */
-  private static final int LATE_SCORE = 4;
-
-  private final Map<NodeId, Integer> scores = new TreeMap<>();
+  /** The slow path takes about this long without a distance, so the last vote is awaited no longer. */
+  static final long LAST_VOTE_MILLIS = 10;
 
   /** The voters whose watermarks a ledger has lacked at its last vote, by the node of that ledger. */
   private final Map<NodeId, List<NodeId>> unsettled = new TreeMap<>();
+
+  /** When the writes of a batch were last sent to a voter after their outcome. */
+  private final Map<NodeId, Long> lackedWritesMillis = new TreeMap<>();
+  private long syncMicros;
 
   List<NodeId> of(Draft draft, EventContext context) {
     var voters = new ArrayList<>(draft.replicas);
     voters.removeIf(node -> !context.isLive(node));
     unsettled.keySet().removeIf(node -> !context.isLive(node));
+    lackedWritesMillis.keySet().removeIf(node -> !context.isLive(node));
     for (var node : draft.replicas) {
       if ((!stores(node, draft, context) || isUnsettled(node, voters, draft)) && !draft.needsEveryVote()
           && draft
@@ -61,13 +66,36 @@ final class Voters {
     unsettled.compute(voter, (same, before) -> yes.unsettled().isEmpty() ? null : yes.unsettled());
   }
 
-  /** @param isLate whether the slow path would have been faster than this vote */
-  void onTimed(NodeId voter, boolean isLate) {
-    int score = Math.min(2 * LATE_SCORE, scores.getOrDefault(voter, 0) + (isLate ? 1 : -1));
-    scores.compute(voter, (same, before) -> score <= 0 ? null : score);
+  /** The estimate rises slowly, so that cold code and single stalls do not count. */
+  void onOwnVote(long millis) {
+    syncMicros = Math.min(1_000 * millis, syncMicros + (1_000 * millis - syncMicros) / 8);
   }
 
-  boolean isLate(NodeId voter) {
-    return scores.getOrDefault(voter, 0) >= LATE_SCORE;
+  /** How long the executor's own ledger takes for a vote. */
+  long syncMicros() {
+    return syncMicros;
+  }
+
+  void onLackedWrites(NodeId voter, Moment now) {
+    lackedWritesMillis.put(voter, now.steadyMillis());
+  }
+
+  /**
+   * Whether the voter has got writes after their outcome since this time. The next batch of their keys may have passed
+   * them, and is refused too. That would go on for ever, unless the writes come with the outcomes for a while.
+   */
+  boolean hasLackedWrites(NodeId voter, long sinceMillis) {
+    return lackedWritesMillis.getOrDefault(voter, Long.MIN_VALUE) >= sinceMillis;
+  }
+
+  /** The greatest distance of these nodes; 0 if a busy machine alone may explain it. */
+  static long farMillis(List<NodeId> nodes, EventContext context) {
+    long millis = context.estimates().farthestMillis(nodes);
+    return 1_000 * millis > Remoteness.FIRST_STEP_MICROS ? millis : 0;
+  }
+
+  /** Whether the node's votes are in time, and it was not silent before it was asked {@code agoMillis} ago. */
+  static boolean isPrompt(NodeId node, long agoMillis, EventContext context) {
+    return !context.estimates().votesLate(node) && context.silentMillis(node) <= agoMillis + LAST_VOTE_MILLIS;
   }
 }

@@ -35,6 +35,12 @@ final class Votes {
     this.places = places;
   }
 
+  /** Whether the answer is one to a proposal, and no vote. */
+  static boolean isOfPaxos(StoreAnswer answer) {
+    return answer instanceof BatchAnswer.Accepted || answer instanceof BatchAnswer.Preempted
+        || answer instanceof BatchAnswer.Outside;
+  }
+
   void onAsked(NodeId node) {
     awaited.add(node);
   }

@@ -48,6 +48,81 @@ class LedgerTest {
   private final MemoryLedger ledger = new MemoryLedger();
   private long ids;
 
+  // ---- The near path.
+
+  @Test
+  void aMarkedYesAcceptsTheCommitInTheSyncOfTheVote() {
+    var batch = batch(writing());
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false, true))).isEqualTo(YES);
+    assertThat(ledger.writes).isOne();
+    ledger.losePower();
+    assertThat(ledger.ask(recover(batch, 5))).isEqualTo(new BatchAnswer.Promised(true, Optional.of(Proposal.NEAR)));
+  }
+
+  @Test
+  void aMarkedQuestionReplacesNoAcceptedAbort() {
+    var batch = batch(writing());
+    var marked = new BatchStep.Prepare(batch, false, true);
+    var abort = new Proposal(Proposal.EXECUTOR, Verdict.ABORTED);
+    ledger.ask(marked);
+    ledger.ask(new BatchStep.Accept(batch.header(), abort, batch.header().keepMillis()));
+    assertThat(ledger.ask(marked)).isEqualTo(YES);
+    assertThat(ledger.ask(recover(batch, 5))).isEqualTo(new BatchAnswer.Promised(true, Optional.of(abort)));
+  }
+
+  @Test
+  void aMarkedVoteThatIsNotWrittenAcceptsNothing() {
+    var batch = batch(writing());
+    ledger.refusesRows = true;
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false, true))).isInstanceOf(StoreAnswer.Failed.class);
+    ledger.refusesRows = false;
+    assertThat(ledger.ask(recover(batch, 5))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
+  }
+
+  @Test
+  void anOutcomeWaitsForTheVoteAndTheNextBatchForBoth() {
+    var first = batch(writing());
+    var next = new BatchStep.Prepare(batch(afterTheWritesOf(first)), false);
+    ledger.holdsTasks = true;
+    ledger.answers(new BatchStep.Prepare(first, false));
+    end(first, Verdict.COMMITTED);
+    assertThat(ledger.answers(next)).isEmpty();
+    assertThat(ledger.finishTasks()).containsExactly(YES);
+    assertThat(ledger.finishTasks()).isEmpty();
+    assertThat(ledger.finishTasks()).containsExactly(YES);
+    assertThat(ledger.ask(recover(first, 5))).isEqualTo(new BatchAnswer.Decided(Verdict.COMMITTED));
+  }
+
+  /** A ledger begins the outcomes of a run first, and a small message passes a large one. */
+  @Test
+  void aBatchThatFollowsItsOutcomeIsMergedWithoutAVote() {
+    var first = batch(writing());
+    var next = new BatchStep.Prepare(batch(afterTheWritesOf(first)), false);
+    assertThat(ledger.answers(new BatchStep.Prepare(first, false),
+        new BatchStep.End(first.header().id(), Verdict.COMMITTED, Optional.empty()), next))
+        .hasExactlyElementsOfTypes(StoreAnswer.Confirmed.class, StoreAnswer.Confirmed.class, BatchAnswer.Yes.class);
+    assertThat(ledger.ask(recover(first, 5))).isEqualTo(new BatchAnswer.Decided(Verdict.COMMITTED));
+  }
+
+  @Test
+  void anOutcomeBeforeARefusalLeavesNoLockAndNoReply() {
+    var batch = batch(writing());
+    ledger.holdsTasks = true;
+    ledger.answers(new BatchStep.Prepare(batch, false));
+    end(batch, Verdict.COMMITTED);
+    setPlainly();
+    assertThat(ledger.finishTasks()).singleElement().isInstanceOf(BatchAnswer.Conflicting.class);
+    assertThat(ledger.locks.isLocked(KEY)).isFalse();
+    assertThat(ledger.hasEntries()).isFalse();
+  }
+
+  private static KeyPart afterTheWritesOf(Batch batch) {
+    var other = new MemoryLedger();
+    other.ask(new BatchStep.End(batch.header().id(), Verdict.COMMITTED, Optional.of(batch)));
+    return new KeyPart(KEY, other.records.summary(KEY).fingerprint(KEY, other.records.records().get(KEY)), 0,
+        StoredRecord.EMPTY);
+  }
+
   // ---- Shards that answer later.
 
   @Test
