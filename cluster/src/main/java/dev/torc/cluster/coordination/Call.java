@@ -10,12 +10,12 @@ sealed interface Call {
    * An operation of this coordinator. The answer comes from a replica.
    *
    * @param step null if the request is no step
-   * @param isForward whether the replica coordinates a whole operation; otherwise it performs one step
+   * @param mayWait whether the answer may wait for other nodes: for a whole operation, or for the end of a lock
+   * @param bytes of the request's values
    * @param askedAt in steady milliseconds
    */
-  record OfOperation(long id, Coordination operation, NodeId replica, StoreStep step, boolean isForward, long askedAt)
-      implements
-        Call {}
+  record OfOperation(long id, Coordination operation, NodeId replica, StoreStep step, boolean mayWait, long bytes,
+      long askedAt) implements Call {}
 
   /**
    * A peer that has this node's store perform a step.
@@ -30,5 +30,5 @@ sealed interface Call {
    *
    * @param askedAt in steady milliseconds
    */
-  record OfWriter(long origin, long id, NodeId store, int slot, long askedAt) implements Call {}
+  record OfWriter(long origin, long id, NodeId store, int slot, long bytes, long askedAt) implements Call {}
 }

@@ -78,6 +78,7 @@ public final class Coordinator {
   final OpenOperations open;
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
+  final PausedWrites paused = new PausedWrites(contended);
   final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
   final ProofGate gate = new ProofGate();
   final HeldValues values = new HeldValues();
@@ -282,7 +283,7 @@ public final class Coordinator {
     }
   }
 
-  private void letEarlierWritesStart(Request.ToReplica asked, CoordinatorEvent event) {
+  void letEarlierWritesStart(Request.ToReplica asked, EventContext event) {
     if (asked instanceof Request.Write write && !write.isPlain()) {
       writes.flush(write, event);
     }
@@ -329,7 +330,7 @@ public final class Coordinator {
         // The shell passes it to the agreement on the topology.
       }
       case PeerMessage.Forwarded done -> {
-        if (open.answered(done.id(), event.now) instanceof Call.OfOperation call) {
+        if (open.answered(done.id(), 0, event.now) instanceof Call.OfOperation call) {
           executor.routes().onAnswer(call.replica());
           estimates().onOrderedAnswer(call.replica(), event.now);
           if (done.outcome() instanceof Outcome.Executed executed) {
@@ -398,7 +399,7 @@ public final class Coordinator {
           step.among(shared.with(step.scope().asker(), step.scope().replicas()))));
       case StoreStep.Merge step ->
         event.effects.add(
-            new Effect.Store(open.expectMergeFor(origin, id, self, step.key().slot(), event.now),
+            new Effect.Store(open.expectMergeFor(origin, id, self, step, event.now),
                 EpochStep.of(epoch, step)));
       default -> event.effects.add(new Effect.Store(open.expectFor(origin, id), perform.step()));
     }
@@ -447,7 +448,7 @@ public final class Coordinator {
       }
       return;
     }
-    switch (open.answered(id, event.now)) {
+    switch (open.answered(id, AnswerSizes.sent(answer), event.now)) {
       case Call.OfOperation call when answer instanceof StoreAnswer.Moved moved -> onMoved(call, moved.epoch(), event);
       case Call.OfOperation call -> {
         if (call.step() instanceof BatchStep) {
@@ -491,6 +492,7 @@ public final class Coordinator {
     if (patienceMillis == 0) {
       onAnswer(call.id(), locked.answer(), event);
     } else {
+      open.onLocked(call, AnswerSizes.sent(locked), event.now);
       call.operation().onLocked(call.replica());
       var wait = new LockWait(call, locked, patienceMillis, event,
           (answer, later) -> onAnswer(call.id(), answer, (CoordinatorEvent) later));
@@ -555,7 +557,7 @@ public final class Coordinator {
 
   /** How many operations are open, and how many requests wait for an operation that they share. */
   public int open() {
-    return open.size() + reads.waiting() + writes.waiting() + borrowed.waiting();
+    return open.size() + reads.waiting() + writes.waiting() + borrowed.waiting() + paused.waiting();
   }
 
   /** Whether an outcome that is still due may depend on the answer to the message with this id. */

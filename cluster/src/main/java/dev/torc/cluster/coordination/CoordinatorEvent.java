@@ -30,6 +30,7 @@ import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** One event of a {@link Coordinator}. It turns what the coordinations ask for during this event into effects. */
 final class CoordinatorEvent implements EventContext {
@@ -55,14 +56,31 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public void write(Request.Write write, ReplyTarget target) {
-    if (!coordinator.borrowed.takes(write, target, this)) {
-      open(write, target);
+    if (coordinator.paused.takes(write, this)) {
+      pause(write, later -> start(write, target, later));
+    } else {
+      start(write, target, this);
     }
+  }
+
+  private void start(Request.Write write, ReplyTarget target, EventContext context) {
+    if (!coordinator.borrowed.takes(write, target, context)) {
+      context.open(write, target);
+    }
+  }
+
+  private void pause(Request.Write write, Consumer<EventContext> start) {
+    coordinator.paused.add(write, later -> {
+      coordinator.letEarlierWritesStart(write, later);
+      start.accept(later);
+    }, this);
   }
 
   @Override
   public void writeAt(NodeId replica, Request.Write write, ReplyTarget target) {
-    if (replica.equals(coordinator.self)) {
+    if (replica.equals(coordinator.self) && coordinator.paused.takes(write, this)) {
+      pause(write, later -> later.openHere(write, target));
+    } else if (replica.equals(coordinator.self)) {
       openHere(write, target);
     } else {
       open(new ForwardCoordination(write, new ReplicaOrder(List.of(replica), 1), Refusals.noHolder(), target));
@@ -108,7 +126,7 @@ final class CoordinatorEvent implements EventContext {
         .forEach(it -> centers.computeIfAbsent(coordinator.ring.dataCenter(it), center -> new ArrayList<>()).add(it));
     var others = new ArrayList<NodeId>();
     centers.values().forEach(nodes -> {
-      var first = nodes.stream().filter(node -> !isSlow(node)).findFirst().orElse(nodes.getFirst());
+      var first = ReplicaOrder.of(nodes, this).at(0);
       nodes.remove(first);
       if (nodes.isEmpty()) {
         ask(operation, first, step);
@@ -116,7 +134,8 @@ final class CoordinatorEvent implements EventContext {
         var perform = new PeerMessage.Perform(coordinator.open.expect(operation, first, step, now), deadline(operation),
             seenHlc(), EpochStep.of(operation.epoch(), step, coordinator.ring));
         effects.add(new Effect.Send(first, new PeerMessage.Spread(perform, nodes.stream()
-            .map(node -> new PeerMessage.Spread.Further(node, coordinator.open.expect(operation, node, step, now)))
+            .map(node -> new PeerMessage.Spread.Further(node,
+                coordinator.open.expectIndirect(operation, node, step, step.valueBytes(), now)))
             .toList())));
         others.addAll(nodes);
       }
@@ -149,7 +168,11 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public void forward(Coordination operation, NodeId replica, Request.ToReplica request) {
-    long id = coordinator.open.expect(operation, replica, null, now);
+    long bytes = switch (request) {
+      case Request.Write write -> write.valueBytes();
+      case Request.Execute execute -> execute.work().bytes();
+    };
+    long id = coordinator.open.expectIndirect(operation, replica, null, bytes, now);
     effects.add(new Effect.Send(replica, new PeerMessage.Forward(id, deadline(operation), seenHlc(), request)));
   }
 

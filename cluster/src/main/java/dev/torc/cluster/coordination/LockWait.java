@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
  * record is merged once more.
  *
  * <p>
- * A level that must not depend on a majority waits for a limited time, and then takes the first answer. If a read asks
- * a majority, that answer does not count, so that a fallback replaces it.
+ * A level that must not depend on a majority waits for a limited time beyond the round trip, and then takes the first
+ * answer. If a read asks a majority, that answer does not count, so that a fallback replaces it.
  */
 final class LockWait extends Coordination {
   private final Call.OfOperation call;
@@ -33,11 +33,17 @@ final class LockWait extends Coordination {
   /** @param then gets the answer that counts */
   LockWait(Call.OfOperation call, StoreAnswer.Locked locked, long patienceMillis, EventContext context,
       BiConsumer<StoreAnswer, EventContext> then) {
-    super(new ReplyTarget.None(), Math.min(patienceMillis, call.operation().leftMillis(context)));
+    super(new ReplyTarget.None(), timeoutMillis(call, patienceMillis, context));
     this.call = call;
     this.locked = locked;
     this.patienceMillis = patienceMillis;
     this.then = then;
+  }
+
+  private static long timeoutMillis(Call.OfOperation call, long patienceMillis, EventContext context) {
+    long leftMillis = call.operation().leftMillis(context);
+    return Math.min(leftMillis,
+        Math.min(leftMillis, patienceMillis) + context.estimates().roundTripMillis(call.replica()));
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.time.DeadlineQueue;
@@ -24,6 +25,8 @@ final class OpenOperations {
   private static final int TIMEOUT = 1;
   private static final int WAKE = 2;
   private static final int SILENCE = 3;
+  /** An operation that is open beyond {@code hint.after} is checked so often in each further such time. */
+  private static final int CHECKS_OF_SILENCE = 16;
   private static final long OPERATION_ID_MASK = Long.MAX_VALUE >>> KIND_BITS;
 
   private final LongTable<Coordination> operations = new LongTable<>();
@@ -91,21 +94,40 @@ final class OpenOperations {
     for (int i = operation.openCalls() - 1; i >= 0; i--) {
       long call = operation.callAt(i);
       if (calls.remove(call) instanceof Call.OfOperation ours) {
-        estimates.onGivenUp(ours.replica(), ours.isForward(), ours.askedAt(), now);
+        onGivenUp(ours, now);
       }
       operation.removeCall(call);
     }
   }
 
-  /** Returns the id for the operation's request, under which the answer comes. A forward has no step. */
+  private void onGivenUp(Call.OfOperation call, Moment now) {
+    estimates.onTransferred(call.replica(), call.bytes(), 0, now);
+    estimates.onGivenUp(call.replica(), call.mayWait(), call.askedAt(), now);
+  }
+
+  /** Returns the id for the operation's request, under which the answer comes. */
   long expect(Coordination operation, NodeId replica, StoreStep step, Moment now) {
-    boolean isForward = step == null;
-    long id = nextId++;
-    var call = new Call.OfOperation(id, operation, replica, step, isForward, now.steadyMillis());
-    calls.put(id, call);
-    operation.addCall(id);
-    estimates.onAsked(replica, isForward, call.askedAt());
-    return id;
+    return expect(new Call.OfOperation(nextId++, operation, replica, step, step instanceof BatchStep.Await,
+        step.valueBytes(), now.steadyMillis()));
+  }
+
+  /** The same if the answer depends on a further node. A whole operation has no step. */
+  long expectIndirect(Coordination operation, NodeId replica, StoreStep step, long bytes, Moment now) {
+    return expect(new Call.OfOperation(nextId++, operation, replica, step, true, bytes, now.steadyMillis()));
+  }
+
+  private long expect(Call.OfOperation call) {
+    calls.put(call.id(), call);
+    call.operation().addCall(call.id());
+    estimates.onAsked(call.replica(), call.mayWait(), call.askedAt());
+    estimates.onSending(call.replica(), call.bytes());
+    return call.id();
+  }
+
+  /** The call stays open until a lock ends. That time says nothing about the replica. */
+  void onLocked(Call.OfOperation call, long answerBytes, Moment now) {
+    answered(call.id(), answerBytes, now);
+    expect(new Call.OfOperation(call.id(), call.operation(), call.replica(), call.step(), true, 0, call.askedAt()));
   }
 
   /** The receiver of an answer that is still expected; null if there is none. */
@@ -120,20 +142,24 @@ final class OpenOperations {
   }
 
   /** @param store this node */
-  long expectMergeFor(long origin, long peersId, NodeId store, int slot, Moment now) {
+  long expectMergeFor(long origin, long peersId, NodeId store, StoreStep.Merge step, Moment now) {
     long id = nextId++;
-    calls.put(id, new Call.OfWriter(origin, peersId, store, slot, now.steadyMillis()));
+    long bytes = step.valueBytes();
+    calls.put(id, new Call.OfWriter(origin, peersId, store, step.key().slot(), bytes, now.steadyMillis()));
+    estimates.onSending(store, bytes);
     estimates.onAsked(store, false, now.steadyMillis());
     return id;
   }
 
   /** The receiver of this answer; null if there is none. Each answer has one receiver, once. */
-  Call answered(long id, Moment now) {
+  Call answered(long id, long answerBytes, Moment now) {
     var call = calls.remove(id);
     if (call instanceof Call.OfOperation ours) {
       ours.operation().removeCall(id);
-      estimates.onAnswer(ours.replica(), ours.isForward(), ours.askedAt(), now);
+      estimates.onTransferred(ours.replica(), ours.bytes(), answerBytes, now);
+      estimates.onAnswer(ours.replica(), ours.mayWait(), ours.askedAt(), now);
     } else if (call instanceof Call.OfWriter writer) {
+      estimates.onTransferred(writer.store(), writer.bytes(), 0, now);
       estimates.onAnswer(writer.store(), false, writer.askedAt(), now);
     }
     return call;
@@ -148,7 +174,7 @@ final class OpenOperations {
     if (calls.find(id) instanceof Call.OfOperation ours) {
       calls.remove(id);
       ours.operation().removeCall(id);
-      estimates.onGivenUp(ours.replica(), ours.isForward(), ours.askedAt(), now);
+      onGivenUp(ours, now);
       return ours;
     }
     return null;
@@ -187,8 +213,12 @@ final class OpenOperations {
       }
       case WAKE -> operation.onWake(context);
       case SILENCE -> {
-        deadlines.add(operation.endsAtMillis(), operation.id() << KIND_BITS | TIMEOUT);
-        operation.onSilence(context);
+        long next = context.now().steadyMillis() + operation.silenceMillis(context.config()) / CHECKS_OF_SILENCE;
+        deadlines.add(Math.min(next, operation.endsAtMillis()),
+            operation.id() << KIND_BITS | (next < operation.endsAtMillis() ? SILENCE : TIMEOUT));
+        if (context.now().steadyMillis() < operation.endsAtMillis()) {
+          operation.onSilence(context);
+        }
       }
       default -> throw new IllegalStateException("a deadline of kind " + kind);
     }

@@ -1,163 +1,168 @@
 package dev.torc.cluster.link;
 
+import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Probation;
-import java.util.Arrays;
 
 /**
- * The latency of one node: a histogram in which old answers fade, and how long the node has been silent while an answer
- * is open.
- *
- * <p>
- * Buckets grow with the latency, four for each doubling. So 64 buckets cover one millisecond to two minutes. After
- * {@link #WINDOW} answers all counts are halved. Nothing is allocated after the start.
+ * What is measured of one node: the times of its pings and of its steps, the answers that it owes, and when its bytes
+ * last came. All times are steady. Nothing is allocated after the start.
  */
 final class PeerEstimate {
   static final int LATE_VOTES = 4;
-  static final int WINDOW = 512;
-  /** With fewer answers there is no p99. */
-  static final int ENOUGH = 32;
-  private static final int BUCKETS = 64;
-  private static final int LOOKED_AT_EVERY = 16;
+  /** Answers come in bursts with equal times. So only the longest of this many is a sample. */
+  static final int STEPS_PER_SAMPLE = 16;
+  /** A ping that is later than twice the distance and this time has met a pause of the peer, and not the network. */
+  static final long MAX_JITTER_MILLIS = 100;
+
   /** A single quick answer of a slow node may be chance. */
   private static final int QUICK_IN_A_ROW = 4;
   /** A node without requests cannot show that it is quick again. So after this time it is asked again. */
-  private static final long FORGIVEN_AFTER_MILLIS = 10_000;
+  private static final long MAX_SLOW_MILLIS = 10_000;
+  private static final long NEVER = Long.MIN_VALUE / 2;
 
-  private final int[] counts = new int[BUCKETS];
-  private final int lateAnswers;
-  private int answers;
-  private int sinceLook;
-  private long p99;
-  private int steps;
-  private int forwards;
-  private long silentSince;
-  private boolean slow;
-  private long slowAt;
-  private int quick;
-  private int late;
-  private long bytesAt = Long.MIN_VALUE / 2;
-  final RoundTrip roundTrip = new RoundTrip();
+  final RoundTrip pings = new RoundTrip();
+  /** From a step to its answer, with the time of the node's store. */
+  final RoundTrip steps = new RoundTrip();
   /** As an executor; null until it has failed a request. */
   Probation probation;
   /** When its ledger or one of its executors has last answered. */
-  long orderedAnswerAt = Long.MIN_VALUE / 2;
+  long orderedAnswerAt = NEVER;
   /** A late vote adds one, and a vote in time takes one away. */
   int lateVotes;
+  /** Until then it is asked after the others, because it is catching up or has just come up. */
+  long behindUntil = NEVER;
+
+  private int unsampled;
+  private long longestMillis;
+
+  private int openSteps;
+  /** Requests that may wait for other nodes. */
+  private int openWaits;
+  /** Since when it owes an answer and has sent none, and the same for a step. */
+  private long owingSince;
+  private long owingStepSince;
+  private long bytesAt = NEVER;
+  /** Since when it has sent no byte for requests that are given up; {@link Long#MAX_VALUE} if there are none. */
+  private long unheardSince = Long.MAX_VALUE;
+
+  /** The large values that are on their way to the node. */
+  private long openBytes;
+  private long transferredBytes;
+  private long transferredAt = NEVER;
+
+  private final int lateAnswers;
+  private int late;
+  private int quick;
+  private long slowUntil = NEVER;
 
   /** @param lateAnswers after so many late answers without a series of quick ones between them, the node is slow */
   PeerEstimate(int lateAnswers) {
     this.lateAnswers = lateAnswers;
   }
 
-  /** The 99th percentile; -1 before enough answers are known. */
-  long p99Millis() {
-    return answers < ENOUGH ? -1 : p99;
+  long distanceMillis() {
+    return Math.min(RoundTrip.MAX_MILLIS, pings.distanceMicros() / 1_000);
   }
 
-  /** @param isForward whether the node coordinates a whole operation, which may take longer than a step of its store */
-  void onAsked(boolean isForward, long now) {
-    if (steps + forwards == 0) {
-      silentSince = now;
-    }
-    steps += isForward ? 0 : 1;
-    forwards += isForward ? 1 : 0;
+  long roundTripMillis() {
+    return Math.min(pings.timeoutMillis(0), 2 * distanceMillis() + MAX_JITTER_MILLIS);
   }
 
-  /** @param millis how long the answer took */
-  void onAnswer(boolean isForward, long millis, long slowAfterMillis, long now) {
-    onNoLongerAwaited(isForward);
-    silentSince = now;
-    if (isForward) {
-      return;
-    }
-    count(millis);
-    if (millis > slowAfterMillis) {
-      slow |= ++late >= lateAnswers;
-      slowAt = now;
-      quick = 0;
-    } else if ((slow || late > 0) && ++quick >= QUICK_IN_A_ROW) {
-      slow = false;
-      late = 0;
-    }
+  // What it owes.
+
+  void onAsked(boolean mayWait, long now) {
+    owingSince = openSteps + openWaits == 0 ? now : owingSince;
+    owingStepSince = openSteps == 0 ? now : owingStepSince;
+    openSteps += mayWait ? 0 : 1;
+    openWaits += mayWait ? 1 : 0;
   }
 
-  /** An answer whose latency is unknown, because this node was paused. */
-  void onAnswer(boolean isForward, long now) {
-    onNoLongerAwaited(isForward);
-    silentSince = now;
+  void onAnswer(boolean mayWait, long now) {
+    onEnded(mayWait);
+    owingSince = now;
+    owingStepSince = now;
+    unheardSince = Long.MAX_VALUE;
   }
 
-  /**
-   * The answer is not expected any more.
-   *
-   * @param millis how long it was waited for
-   */
-  void onGivenUp(boolean isForward, long millis, long slowAfterMillis, long now) {
-    onNoLongerAwaited(isForward);
-    if (millis > slowAfterMillis) {
-      slow = true;
-      slowAt = now;
-      quick = 0;
-    }
+  /** @param isPinged whether a ping ends its silence. Only then does the silence outlast the request */
+  void onGivenUp(boolean mayWait, boolean isPinged) {
+    onEnded(mayWait);
+    unheardSince = isPinged ? Math.min(unheardSince, Math.max(owingSince, bytesAt)) : unheardSince;
   }
 
-  /** @param since the end of this node's last pause; silence before it does not count */
-  boolean isSlow(long since, long slowAfterMillis, long forwardsSlowAfterMillis, long now) {
-    long silent = now - Math.max(silentSince, since);
-    if (steps > 0 && silent > slowAfterMillis || forwards > 0 && silent > forwardsSlowAfterMillis) {
-      return true;
-    }
-    slow &= now - slowAt < FORGIVEN_AFTER_MILLIS;
-    return slow;
+  private void onEnded(boolean mayWait) {
+    openSteps -= mayWait ? 0 : 1;
+    openWaits -= mayWait ? 1 : 0;
   }
 
   void onBytes(long now) {
     bytesAt = now;
+    unheardSince = Long.MAX_VALUE;
   }
 
-  /** 0 unless the node owes an answer. */
+  /** @param since the end of this node's last pause; the time before it does not count */
+  long unansweredMillis(long since, long now) {
+    return openSteps + openWaits == 0 ? 0 : Math.max(0, now - Math.max(owingSince, since));
+  }
+
+  long unansweredStepMillis(long since, long now) {
+    return openSteps == 0 ? 0 : unansweredMillis(Math.max(since, owingStepSince), now);
+  }
+
   long quietMillis(long since, long now) {
-    return steps + forwards == 0 ? 0 : Math.max(0, now - Math.max(Math.max(silentSince, bytesAt), since));
+    return unheardSince == Long.MAX_VALUE
+        ? unansweredMillis(Math.max(since, bytesAt), now)
+        : Math.max(0, now - Math.max(unheardSince, since));
   }
 
-  private void onNoLongerAwaited(boolean isForward) {
-    steps -= isForward ? 0 : 1;
-    forwards -= isForward ? 1 : 0;
+  // Large values.
+
+  void onSending(long bytes) {
+    openBytes += bytes;
   }
 
-  private void count(long millis) {
-    counts[bucketOf(millis)]++;
-    answers++;
-    if (answers == WINDOW) {
-      for (int i = 0; i < BUCKETS; i++) {
-        counts[i] >>= 1;
-      }
-      answers = Arrays.stream(counts).sum();
+  void onTransferred(long sentBytes, long receivedBytes, long now) {
+    openBytes -= sentBytes;
+    transferredBytes = sentBytes + receivedBytes;
+    transferredAt = now;
+  }
+
+  /** The time of the large values that a request has shared the link with. */
+  long transferMillis(long askedAt) {
+    return ByteTime.millis(openBytes + (askedAt <= transferredAt ? transferredBytes : 0));
+  }
+
+  // Whether it is slow.
+
+  void onStepTime(long millis) {
+    longestMillis = Math.max(longestMillis, millis);
+    if (++unsampled == STEPS_PER_SAMPLE) {
+      steps.onSample(1_000 * longestMillis);
+      unsampled = 0;
+      longestMillis = 0;
     }
-    if (++sinceLook >= LOOKED_AT_EVERY) {
-      sinceLook = 0;
-      look();
+  }
+
+  void onLate(long now) {
+    quick = 0;
+    if (++late >= lateAnswers) {
+      onSlow(now);
     }
   }
 
-  private void look() {
-    int above = answers / 100;
-    int bucket = BUCKETS - 1;
-    while (bucket > 0 && above >= counts[bucket]) {
-      above -= counts[bucket--];
-    }
-    p99 = greatestOf(bucket);
+  void onSlow(long now) {
+    quick = 0;
+    slowUntil = now + MAX_SLOW_MILLIS;
   }
 
-  static int bucketOf(long millis) {
-    if (millis < 8) {
-      return (int) Math.max(0, millis);
+  void onQuick(long now) {
+    if ((late > 0 || wasSlow(now)) && ++quick >= QUICK_IN_A_ROW) {
+      slowUntil = NEVER;
+      late = 0;
     }
-    int doublings = 63 - Long.numberOfLeadingZeros(millis);
-    return Math.min(BUCKETS - 1, (doublings - 1) * 4 + (int) (millis >> doublings - 2 & 3));
   }
 
-  static long greatestOf(int bucket) {
-    return bucket < 8 ? bucket : (bucket % 4 + 5L << bucket / 4 - 1) - 1;
+  boolean wasSlow(long now) {
+    return now < slowUntil;
   }
 }

@@ -4,18 +4,18 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.time.Probation;
+import dev.torc.cluster.version.Outlines;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
- * Which nodes are slow. A slow node is not down: its connections and heartbeats continue, but its answers come late.
- * Each coordinator decides this for itself, and it only changes the order in which the coordinator asks replicas.
+ * One estimate for each node, from which all times derive that depend on the network. Each event loop has its own.
  *
  * <p>
- * A node is slow when it answers later than twice its own p99 and later than {@code speculate-after}. A quarter of a
- * request's timeout is always too late. A node is also slow when it has sent nothing for that long while an answer is
- * open. A slow node is asked last. It still gets every write, and a few answers in time end its slow period. A node
- * measures its own disk in the same way, by the writes that its peers send to it.
+ * A node is <i>silent</i> while it owes an answer and no byte of it arrives. It is <i>slow</i> if its answers come
+ * late, although its bytes may arrive. Both count beyond the round trip. An answer is late after twice its usual time,
+ * between {@code speculate-after} and a quarter of a request's timeout. Large values add their time. A slow node is
+ * asked last. It still gets every write, and a few answers in time end its slow period. A node measures its own disk in
+ * the same way, by the writes that its peers send to it.
  *
  * <p>
  * A replica that is catching up is asked after the others, because its answer does not count. So is a replica that has
@@ -47,16 +47,16 @@ public final class PeerEstimates {
   private static final long PROBATION_MILLIS = 1_000;
 
   private final LongTable<PeerEstimate> nodes = new LongTable<>();
-  /** Until when a node is asked after the others because it is catching up or has just come up. */
-  private final TreeMap<NodeId, Long> behindUntil = new TreeMap<>();
-  private final long latestMillis;
+  private final NodeId self;
+  private final long speculateAfterMillis;
   private final long timeoutMillis;
   private long lastAwake = Long.MIN_VALUE / 2;
   private long awakeSince = Long.MIN_VALUE / 2;
 
   public PeerEstimates(NodeId self, long speculateAfterMillis, long timeoutMillis) {
     nodes.put(self.value(), new PeerEstimate(LATE_ANSWERS_OF_OWN_DISK));
-    this.latestMillis = speculateAfterMillis;
+    this.self = self;
+    this.speculateAfterMillis = speculateAfterMillis;
     this.timeoutMillis = timeoutMillis;
   }
 
@@ -68,24 +68,57 @@ public final class PeerEstimates {
     lastAwake = now.steadyMillis();
   }
 
-  public void onAsked(NodeId node, boolean isForward, long askedAt) {
-    of(node).onAsked(isForward, askedAt);
+  /** @param mayWait whether the answer may wait for other nodes, as that of a whole operation or of a lock does */
+  public void onAsked(NodeId node, boolean mayWait, long askedAt) {
+    of(node).onAsked(mayWait, askedAt);
   }
 
-  public void onAnswer(NodeId node, boolean isForward, long askedAt, Moment now) {
-    var latency = of(node);
-    if (askedAt < awakeSince) {
-      latency.onAnswer(isForward, now.steadyMillis());
+  public void onAnswer(NodeId node, boolean mayWait, long askedAt, Moment now) {
+    var estimate = of(node);
+    estimate.onAnswer(mayWait, now.steadyMillis());
+    if (mayWait || askedAt < awakeSince) {
+      return;
+    }
+    long millis = now.steadyMillis() - askedAt;
+    long limitMillis = slowAfterMillis(estimate, false);
+    long transferMillis = estimate.transferMillis(askedAt);
+    if (transferMillis == 0) {
+      estimate.onStepTime(Math.min(millis, limitMillis));
+    }
+    if (millis > limitMillis + transferMillis) {
+      estimate.onLate(now.steadyMillis());
     } else {
-      latency.onAnswer(isForward, now.steadyMillis() - askedAt, slowAfterMillis(latency), now.steadyMillis());
+      estimate.onQuick(now.steadyMillis());
     }
   }
 
   /** The answer is not expected any more. */
-  public void onGivenUp(NodeId node, boolean isForward, long askedAt, Moment now) {
-    var latency = of(node);
-    long waited = now.steadyMillis() - Math.max(askedAt, awakeSince);
-    latency.onGivenUp(isForward, waited, isForward ? timeoutMillis / 4 : slowAfterMillis(latency), now.steadyMillis());
+  public void onGivenUp(NodeId node, boolean mayWait, long askedAt, Moment now) {
+    var estimate = of(node);
+    estimate.onGivenUp(mayWait, !node.equals(self));
+    long waitedMillis = now.steadyMillis() - Math.max(askedAt, awakeSince);
+    if (waitedMillis > slowAfterMillis(estimate, mayWait) + estimate.transferMillis(askedAt)) {
+      estimate.onSlow(now.steadyMillis());
+    }
+  }
+
+  /** A request with values of this size goes to the node. {@link #onTransferred} must follow. */
+  public void onSending(NodeId node, long bytes) {
+    if (bytes > Outlines.LARGE_BYTES) {
+      of(node).onSending(bytes);
+    }
+  }
+
+  /** The request has ended. Called before {@link #onAnswer} or {@link #onGivenUp}. */
+  public void onTransferred(NodeId node, long sentBytes, long receivedBytes, Moment now) {
+    if (Math.max(sentBytes, receivedBytes) > Outlines.LARGE_BYTES) {
+      of(node).onTransferred(sentBytes > Outlines.LARGE_BYTES ? sentBytes : 0, receivedBytes, now.steadyMillis());
+    }
+  }
+
+  /** How much longer a request of this time may take, because large values share its link. */
+  public long transferMillis(NodeId node, long askedAt) {
+    return of(node).transferMillis(askedAt);
   }
 
   /** Bytes of the peer have arrived on the link, perhaps only a part of a message. */
@@ -95,12 +128,12 @@ public final class PeerEstimates {
 
   /** The peer has answered a ping after this time. */
   public void onRoundTrip(NodeId peer, long micros) {
-    of(peer).roundTrip.onSample(micros);
+    of(peer).pings.onSample(micros);
   }
 
   /** The round-trip time of the network alone. It is 0 for this node, and before the first ping. */
   public long distanceMicros(NodeId node) {
-    return of(node).roundTrip.distanceMicros();
+    return of(node).pings.distanceMicros();
   }
 
   /** The greatest distance of these nodes. It has the ceiling of {@link #roundTripMillis}. */
@@ -114,10 +147,10 @@ public final class PeerEstimates {
 
   /** The time within which the node answers a ping. It includes the variance, and has a ceiling. */
   public long roundTripMillis(NodeId node) {
-    return of(node).roundTrip.timeoutMillis();
+    return of(node).roundTripMillis();
   }
 
-  /** For how long no byte has arrived while the node owes an answer; 0 if it owes none. */
+  /** For how long no byte has arrived while the node owes an answer, also one that is given up; else 0. */
   public long quietMillis(NodeId node, Moment now) {
     return of(node).quietMillis(awakeSince, now.steadyMillis());
   }
@@ -155,8 +188,10 @@ public final class PeerEstimates {
 
   /** How long to wait for the node's answer before another node is asked. */
   public long expectedMillis(NodeId node) {
-    long p99 = of(node).p99Millis();
-    return p99 < 0 ? latestMillis : Math.min(latestMillis, Math.max(SOONEST_MILLIS, p99));
+    var estimate = of(node);
+    long maxMillis = estimate.roundTripMillis() + speculateAfterMillis;
+    long usualMillis = estimate.steps.isKnown() ? estimate.steps.timeoutMillis(SOONEST_MILLIS) : maxMillis;
+    return Math.min(maxMillis, Math.max(estimate.distanceMillis() + SOONEST_MILLIS, usualMillis));
   }
 
   /** The part of {@link #quietMillis} that the round trip does not explain. */
@@ -165,36 +200,47 @@ public final class PeerEstimates {
   }
 
   public boolean isSlow(NodeId node, Moment now) {
-    var latency = nodes.find(node.value());
-    return latency != null
-        && latency.isSlow(awakeSince, slowAfterMillis(latency), timeoutMillis / 4, now.steadyMillis());
+    var estimate = of(node);
+    long millis = now.steadyMillis();
+    return estimate.wasSlow(millis) || (estimate.unansweredMillis(awakeSince, millis) > 0 && isOverdue(node, now));
+  }
+
+  private boolean isOverdue(NodeId node, Moment now) {
+    var estimate = of(node);
+    long millis = now.steadyMillis() - estimate.transferMillis(Long.MAX_VALUE);
+    return estimate.unansweredStepMillis(awakeSince, millis) > slowAfterMillis(estimate, false)
+        || estimate.unansweredMillis(awakeSince, millis) > slowAfterMillis(estimate, true)
+        || silentMillis(node, now) > timeoutMillis / 4;
   }
 
   /** The node has answered that it is catching up, or that its disk fails. */
   public void onCatchingUp(NodeId node, Moment now) {
-    behindUntil.merge(node, now.steadyMillis() + CATCHING_UP_MILLIS, Math::max);
+    of(node).behindUntil = Math.max(of(node).behindUntil, now.steadyMillis() + CATCHING_UP_MILLIS);
   }
 
   public void onUp(NodeId node) {
-    behindUntil.merge(node, lastAwake + NEW_TIMEOUTS * timeoutMillis, Math::max);
+    of(node).onBytes(lastAwake);
+    of(node).behindUntil = Math.max(of(node).behindUntil, lastAwake + NEW_TIMEOUTS * timeoutMillis);
   }
 
   /** Whether the node is asked after the others although it is not slow. */
   public boolean isBehind(NodeId node, Moment now) {
-    var until = behindUntil.isEmpty() ? null : behindUntil.get(node);
-    return until != null && now.steadyMillis() < until;
+    return now.steadyMillis() < of(node).behindUntil;
   }
 
-  private long slowAfterMillis(PeerEstimate latency) {
-    return Math.min(Math.max(1, timeoutMillis / 4), Math.max(latestMillis, 2 * latency.p99Millis()));
+  private long slowAfterMillis(PeerEstimate estimate, boolean mayWait) {
+    long maxMillis = Math.max(1, timeoutMillis / 4);
+    long usualMillis = estimate.steps.timeoutMillis(0) - estimate.distanceMillis();
+    return estimate.roundTripMillis()
+        + (mayWait ? maxMillis : Math.min(maxMillis, Math.max(speculateAfterMillis, 2 * usualMillis)));
   }
 
   private PeerEstimate of(NodeId node) {
-    var latency = nodes.find(node.value());
-    if (latency == null) {
-      latency = new PeerEstimate(1);
-      nodes.put(node.value(), latency);
+    var estimate = nodes.find(node.value());
+    if (estimate == null) {
+      estimate = new PeerEstimate(1);
+      nodes.put(node.value(), estimate);
     }
-    return latency;
+    return estimate;
   }
 }

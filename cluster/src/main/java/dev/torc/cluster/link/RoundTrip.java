@@ -2,7 +2,7 @@ package dev.torc.cluster.link;
 
 import java.util.Arrays;
 
-/** The round-trip time of a link and its variance, from the times of its pings (RFC 6298). */
+/** A smoothed round-trip time and its variance (RFC 6298). */
 final class RoundTrip {
   /** No time that derives from the estimate grows beyond this one. */
   static final long MAX_MILLIS = 1_000;
@@ -34,8 +34,14 @@ final class RoundTrip {
     return least;
   }
 
-  /** The time within which the answer to a ping is expected. */
-  long timeoutMillis() {
-    return Math.min(MAX_MILLIS, Math.ceilDiv(meanMicros + 4 * varianceMicros, 1_000));
+  boolean isKnown() { return samples > 0; }
+
+  /**
+   * The time within which an answer is expected.
+   *
+   * @param marginMillis the least time beyond the mean
+   */
+  long timeoutMillis(long marginMillis) {
+    return Math.min(MAX_MILLIS, Math.ceilDiv(meanMicros + Math.max(1_000 * marginMillis, 4 * varianceMicros), 1_000));
   }
 }

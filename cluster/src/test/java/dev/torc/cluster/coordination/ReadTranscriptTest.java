@@ -179,7 +179,8 @@ class ReadTranscriptTest extends Transcript {
     stores(1, held(OLD));
     answers(2, heldVersion(large.version()));
     says(undelivered(3), send(THIRD, 4, fetchIfSmall()));
-    says(answers(4, held(OLD)), reply(found(OLD)));
+    says(answers(4, held(OLD)), store(5, fetchIfSmall()));
+    says(stores(5, held(OLD)), reply(found(OLD)));
   }
 
   /** Of five replicas, two have sent their records and a third only its version. These are not three answers. */

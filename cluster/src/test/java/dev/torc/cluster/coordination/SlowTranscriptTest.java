@@ -1,5 +1,7 @@
 package dev.torc.cluster.coordination;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.link.PeerEstimates;
@@ -18,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replicas that are up but slow. */
 class SlowTranscriptTest extends Transcript {
-  private static final int ENOUGH = 32;
+  private static final int ENOUGH = 320;
   private static final StoredRecord HELD = record("held", 9, 1);
   private static final List<NodeId> OTHERS = THREE.preferenceList(KEY.slot()).nodes().stream()
       .filter(node -> !node.equals(SELF)).toList();
@@ -220,6 +222,42 @@ class SlowTranscriptTest extends Transcript {
     says(afterMillis(PeerEstimates.SOONEST_MILLIS));
     says(afterMillis(PeerEstimates.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
         send(THIRD, nextId + 3, fetchIfSmall()));
+  }
+
+  @Test
+  void aReadAsksTheNearestReplicaAndHedgesBeyondItsRoundTrip() {
+    isAway(SECOND, 80);
+    isAway(THIRD, 70);
+    says(ask(read(Level.QUORUM)), store(1, fetch()), send(THIRD, 2, fetchIfSmall()));
+    stores(1, held(HELD));
+    says(afterPings(70 + LATE - 8, THIRD));
+    says(afterPings(24, THIRD), announce(Event.ASKED_MORE), send(SECOND, 3, fetchIfSmall()));
+  }
+
+  @Test
+  void replicasAtAboutTheSameDistanceKeepTheOrderOfTheRing() {
+    isAway(SECOND, 82);
+    isAway(THIRD, 80);
+    says(ask(read(Level.QUORUM)), store(1, fetch()), send(SECOND, 2, fetchIfSmall()));
+  }
+
+  @Test
+  void aWriteBorrowsFromTheNearestReplicaOrIsForwardedToIt() {
+    isAway(SECOND, 80);
+    performsLateForPeer(0);
+    performsLateForPeer(1);
+    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(THIRD, 3, write("v", Level.ALL)));
+    assertThat(ask(write("w", Level.ONE))).filteredOn(Effect.Send.class::isInstance)
+        .extracting(effect -> ((Effect.Send) effect).to()).containsExactly(THIRD);
+  }
+
+  @Test
+  void theWaitForALockMakesNoReplicaSlow() {
+    ask(read(Level.QUORUM));
+    stores(1, held(HELD));
+    answers(2, new StoreAnswer.Locked(held(HELD), List.of(7L, 7L), false));
+    afterMillis(3 * LATE);
+    assertThat(coordinator.estimates().isSlow(SECOND, now)).isFalse();
   }
 
   /** The second replica is silent. This takes four ids. */

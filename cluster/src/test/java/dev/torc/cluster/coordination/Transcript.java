@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -244,6 +245,25 @@ public abstract class Transcript {
   public List<Effect> afterMillis(long millis) {
     now = now.plus(millis);
     return coordinator.onTick(now);
+  }
+
+  /** The same at a node that was not paused meanwhile. So its peers have been silent. */
+  public List<Effect> afterSilence(long millis) {
+    for (long passed = 0; passed < millis; passed += PeerEstimates.PAUSED_MILLIS) {
+      coordinator.estimates().onAwake(now.plus(passed));
+    }
+    return afterMillis(millis);
+  }
+
+  /** The same while the peers answer pings. */
+  public List<Effect> afterPings(long millis, NodeId... peers) {
+    List.of(peers).forEach(peer -> coordinator.estimates().onBytes(peer, now.steadyMillis() + millis));
+    return afterSilence(millis);
+  }
+
+  /** The peer's pings have taken this time for long. */
+  public void isAway(NodeId peer, long millis) {
+    IntStream.range(0, 64).forEach(i -> coordinator.estimates().onRoundTrip(peer, 1_000 * millis));
   }
 
   public List<Effect> timeOut() {

@@ -2,84 +2,162 @@ package dev.torc.cluster.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Moment;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PeerEstimateTest {
-  private static final long NEVER_SLOW = Long.MAX_VALUE / 4;
-  private final PeerEstimate latency = new PeerEstimate(1);
-  private long now;
+  private static final NodeId PEER = new NodeId(2);
+  private static final long SPECULATE = 50;
+  private static final long TIMEOUT = 1_000;
+  private static final long MEGABYTE = 1_000_000;
 
-  @Test
-  void aBucketIsAtMostAQuarterTooHigh() {
-    for (long millis = 0; millis < 100_000; millis++) {
-      long greatest = PeerEstimate.greatestOf(PeerEstimate.bucketOf(millis));
-      assertThat(greatest).isBetween(millis, millis + millis / 4);
-      assertThat(PeerEstimate.bucketOf(greatest)).isEqualTo(PeerEstimate.bucketOf(millis));
-      assertThat(PeerEstimate.bucketOf(greatest + 1)).isEqualTo(PeerEstimate.bucketOf(millis) + 1);
-    }
+  private final PeerEstimates estimates = new PeerEstimates(new NodeId(1), SPECULATE, TIMEOUT);
+  private Moment now = new Moment(10_000, 1_000_000);
+
+  PeerEstimateTest() {
+    estimates.onAwake(now);
   }
 
   @Test
-  void theLongestTimeIsInTheLastBucket() {
-    assertThat(PeerEstimate.bucketOf(Long.MAX_VALUE)).isEqualTo(63);
-    assertThat(PeerEstimate.bucketOf(-1)).isZero();
-  }
-
-  @Test
-  void aFewAnswersGiveNoP99() {
-    answer(PeerEstimate.ENOUGH - 1, 3);
-    assertThat(latency.p99Millis()).isEqualTo(-1);
-    answer(1, 3);
-    assertThat(latency.p99Millis()).isEqualTo(3);
-  }
-
-  @Test
-  void oneSlowAnswerInAHundredDoesNotRaiseTheP99() {
-    for (int i = 0; i < 4; i++) {
-      answer(99, 3);
-      answer(1, 500);
-    }
-    assertThat(latency.p99Millis()).isEqualTo(3);
-    answer(20, 500);
-    assertThat(latency.p99Millis()).isEqualTo(511);
+  void aHedgeWaitsForTheRoundTripAndAtMostSpeculateAfter() {
+    isAway(200);
+    assertThat(estimates.expectedMillis(PEER)).isBetween(200 + SPECULATE, 201 + SPECULATE);
+    answer(20 * PeerEstimate.STEPS_PER_SAMPLE, 201);
+    assertThat(estimates.expectedMillis(PEER)).isBetween(200 + PeerEstimates.SOONEST_MILLIS, 210L);
+    answer(20 * PeerEstimate.STEPS_PER_SAMPLE, 400);
+    assertThat(estimates.expectedMillis(PEER)).isBetween(200 + SPECULATE, 201 + SPECULATE);
   }
 
   @Test
   void oldAnswersFade() {
-    answer(PeerEstimate.WINDOW, 500);
-    answer(20 * PeerEstimate.WINDOW, 3);
-    assertThat(latency.p99Millis()).isEqualTo(3);
+    answer(10 * PeerEstimate.STEPS_PER_SAMPLE, 40);
+    answer(60 * PeerEstimate.STEPS_PER_SAMPLE, 0);
+    assertThat(estimates.expectedMillis(PEER)).isLessThanOrEqualTo(PeerEstimates.SOONEST_MILLIS + 1);
+  }
+
+  @Test
+  void aFarNodeIsSlowOnlyBeyondItsRoundTrip() {
+    isAway(300);
+    answer(1, 340);
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+    answer(1, 360);
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
+  }
+
+  @Test
+  void aLargeValueMakesNoNodeSlowInEitherDirection() {
+    long askedAt = ask(false);
+    estimates.onSending(PEER, MEGABYTE);
+    pass(700);
+    estimates.onBytes(PEER, now.steadyMillis());
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+    estimates.onTransferred(PEER, MEGABYTE, 0, now);
+    estimates.onAnswer(PEER, false, askedAt, now);
+    askedAt = ask(false);
+    pass(700);
+    estimates.onTransferred(PEER, 0, MEGABYTE, now);
+    estimates.onAnswer(PEER, false, askedAt, now);
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+    pass(1);
+    answer(1, 700);
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
+  }
+
+  @Test
+  void aSilentNodeIsSlowHoweverLargeItsValues() {
+    ask(false);
+    estimates.onSending(PEER, 100 * MEGABYTE);
+    pass(TIMEOUT / 4 + 1);
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
+  }
+
+  @Test
+  void aNodeThatAnswersOnlyPingsIsSlowAndNotSilent() {
+    ask(false);
+    pass(SPECULATE + 1);
+    estimates.onBytes(PEER, now.steadyMillis());
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
+    assertThat(estimates.silentMillis(PEER, now)).isZero();
+  }
+
+  @Test
+  void silenceOutlastsItsRequestsUntilAByteArrives() {
+    long askedAt = ask(false);
+    pass(10);
+    estimates.onGivenUp(PEER, false, askedAt, now);
+    pass(90);
+    assertThat(estimates.silentMillis(PEER, now)).isEqualTo(100);
+    estimates.onBytes(PEER, now.steadyMillis());
+    pass(100);
+    assertThat(estimates.silentMillis(PEER, now)).isZero();
+  }
+
+  @Test
+  void aPauseOfThePeerIsNoDistance() {
+    isAway(2);
+    estimates.onRoundTrip(PEER, 2_500_000);
+    assertThat(estimates.roundTripMillis(PEER)).isEqualTo(4 + PeerEstimate.MAX_JITTER_MILLIS);
   }
 
   @Test
   void anOperationMayTakeLongerThanAStep() {
-    latency.onAsked(true, now);
-    assertThat(latency.isSlow(0, 50, 250, now + 250)).isFalse();
-    assertThat(latency.isSlow(0, 50, 250, now + 251)).isTrue();
-    latency.onAsked(false, now);
-    assertThat(latency.isSlow(0, 50, 250, now + 51)).isTrue();
+    ask(true);
+    pass(TIMEOUT / 4);
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+    pass(1);
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
+  }
+
+  @Test
+  void aStepDoesNotInheritTheWaitOfAnOperation() {
+    ask(true);
+    pass(2 * SPECULATE);
+    ask(false);
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+    pass(SPECULATE + 1);
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
   }
 
   @Test
   void aNodeWithoutOpenRequestsIsNotSilent() {
-    latency.onAsked(false, now);
-    latency.onAnswer(false, 1, 50, now + 1);
-    assertThat(latency.isSlow(0, 50, 250, now + 1_000_000)).isFalse();
+    answer(1, 1);
+    pass(5_000);
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+    assertThat(estimates.silentMillis(PEER, now)).isZero();
   }
 
   @Test
   void aSlowNodeWithoutRequestsIsTriedAgainAfterTenSeconds() {
-    latency.onAsked(false, now);
-    latency.onAnswer(false, 400, 50, now + 400);
-    assertThat(latency.isSlow(0, 50, 250, now + 10_399)).isTrue();
-    assertThat(latency.isSlow(0, 50, 250, now + 10_400)).isFalse();
+    answer(1, 400);
+    pass(9_999);
+    assertThat(estimates.isSlow(PEER, now)).isTrue();
+    pass(1);
+    assertThat(estimates.isSlow(PEER, now)).isFalse();
+  }
+
+  private void isAway(long millis) {
+    IntStream.range(0, 64).forEach(i -> estimates.onRoundTrip(PEER, 1_000 * millis));
+  }
+
+  private long ask(boolean mayWait) {
+    estimates.onAsked(PEER, mayWait, now.steadyMillis());
+    return now.steadyMillis();
   }
 
   private void answer(int times, long millis) {
     for (int i = 0; i < times; i++) {
-      latency.onAsked(false, now);
-      now += millis;
-      latency.onAnswer(false, millis, NEVER_SLOW, now);
+      long askedAt = ask(false);
+      pass(millis);
+      estimates.onAnswer(PEER, false, askedAt, now);
+    }
+  }
+
+  private void pass(long millis) {
+    for (int i = 0; i < millis; i++) {
+      now = now.plus(1);
+      estimates.onAwake(now);
     }
   }
 }

@@ -29,6 +29,9 @@ final class CheckCoordination extends Coordination {
   private boolean needsSecondRound;
   private Votes votes;
 
+  /** When the last replica that was asked is late. */
+  private long lateAtMillis;
+
   /** @param isProbe whether the requests have failed, and the check only finds out which anchor is in their way */
   CheckCoordination(Draft draft, boolean isProbe, Executor executor, long timeoutMillis) {
     super(new ReplyTarget.None(), timeoutMillis);
@@ -40,7 +43,7 @@ final class CheckCoordination extends Coordination {
         && draft.keys.stream().anyMatch(KeyResult::hasPlainWrite);
   }
 
-  /** Asks just enough replicas, this node first. */
+  /** Asks just enough replicas, the nearest ones first. */
   @Override
   public void start(EventContext context) {
     votes = new Votes(draft.places);
@@ -50,16 +53,13 @@ final class CheckCoordination extends Coordination {
         ask(order.at(i), context);
       }
     }
-    long expected = 1;
-    for (var node : votes.awaited()) {
-      expected = Math.max(expected, context.expectedMillis(node));
-    }
-    context.lateAfter(this, expected);
+    context.lateAfter(this, Math.max(1, lateAtMillis - context.now().steadyMillis()));
   }
 
   private void ask(NodeId node, EventContext context) {
     if (!votes.wasAsked(node) && context.isLive(node)) {
       votes.onAsked(node);
+      lateAtMillis = Math.max(lateAtMillis, context.now().steadyMillis() + context.expectedMillis(node));
       var parts = draft.partsOf(node).stream()
           .map(part -> part.isWritten()
               ? new KeyPart(part.key(), part.fingerprint(), part.anchor(), StoredRecord.EMPTY)
@@ -98,11 +98,13 @@ final class CheckCoordination extends Coordination {
   /** After a vote against them, the requests do not wait for a replica that is late. */
   @Override
   public void onLate(EventContext context) {
-    if (votes.hasNo()) {
+    if (context.now().steadyMillis() < lateAtMillis) {
+      context.lateAfter(this, lateAtMillis - context.now().steadyMillis());
+    } else if (votes.hasNo()) {
       onTimeout(context);
     } else {
       draft.replicas.forEach(node -> ask(node, context));
-      context.lateAfter(this, context.config().speculateAfterMillis());
+      context.lateAfter(this, hedgeMillis(votes.awaited(), 0, context));
     }
   }
 

@@ -43,6 +43,10 @@ public final class ContendedWrites {
     }
   }
 
+  public boolean contains(Key key, Moment now) {
+    return !contended.isEmpty() && contended.getOrDefault(key, Long.MIN_VALUE) > now.steadyMillis();
+  }
+
   /** Whether the write must be {@linkplain #add added}. While a slot moves, a batch may have to wait for its copy. */
   public boolean takes(Request.Write write, EventContext context) {
     while (!contended.isEmpty() && contended.firstEntry().getValue() <= context.now().steadyMillis()) {

@@ -105,11 +105,20 @@ final class FetchCoordination extends CompositeCoordination {
         case Need.Load load -> context.open(new Load(load.key()));
         case Need.Keys keys -> context.open(
             new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE,
-                keys.pattern(), owner.request.levels().read().orElse(Level.QUORUM)),
+                keys.pattern(), listingLevel(context)),
             target);
         case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
       }
     }
+  }
+
+  /** A local level is that of the client's data centre, which may not be this node's. */
+  private Level listingLevel(EventContext context) {
+    var levels = owner.request.levels();
+    var level = levels.read().orElse(Level.QUORUM);
+    return level.isLocal() && !levels.dataCenter().equals(context.ring().dataCenter(context.self()))
+        ? Level.EACH_QUORUM
+        : level;
   }
 
   /** A long script has limits of its own for what it has fetched before. */
@@ -257,7 +266,7 @@ final class FetchCoordination extends CompositeCoordination {
     @Override
     public void onLate(EventContext context) {
       if (next < order.live()) {
-        context.lateAfter(this, context.config().speculateAfterMillis());
+        context.lateAfter(this, hedgeMillis(order.at(next), look.valueBytes(), context));
         ask(order.at(next++), context);
       } else if (openCalls() == 0) {
         onTimeout(context);

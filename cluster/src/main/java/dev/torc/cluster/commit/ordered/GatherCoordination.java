@@ -31,7 +31,8 @@ import java.util.function.Predicate;
  * version of the key does not.
  *
  * <ul>
- * <li>For a level above a majority, the replicas of that level take part. Each majority then holds what they held.
+ * <li>For a level above a majority, the replicas of that level take part. Each majority then contains one that holds
+ * what they held. Half of an even N is enough for that, so a local level may need no other data centre.
  * <li>For a session, replicas take part until its {@link ElementProof} is met. One of them, or a majority, then holds
  * all that the session has seen.
  * </ul>
@@ -171,7 +172,7 @@ public final class GatherCoordination extends Coordination {
 
   /** Replicas of a busy key differ at most moments. So they are asked again for a while, before a long repair. */
   private void onDifference(NodeId replica, EventContext context) {
-    if (isLarge && context.now().steadyMillis() - startedMillis < context.config().speculateAfterMillis()
+    if (isLarge && context.now().steadyMillis() - startedMillis < hedgeMillis(fingerprints.keySet(), 0, context)
         && looks++ < MAX_LOOKS) {
       (looks == 1 ? fingerprints.keySet() : List.of(replica)).forEach(node -> ask(node, context));
     } else {
@@ -213,7 +214,7 @@ public final class GatherCoordination extends Coordination {
     var whole = whole(replicas);
     boolean hasMajority = place.hasMajority(whole);
     boolean hasTarget = level.isPresent()
-        ? hasMajority && LevelCheck.isReached(level.get(), place, whole, context.ring())
+        ? (hasMajority || meetsEachMajority(whole)) && LevelCheck.isReached(level.get(), place, whole, context.ring())
         : holder(fingerprints.keySet()).filter(replicas::contains).isPresent();
     boolean hasHolders = !seen.holders().isEmpty() && seen.holders().stream().allMatch(whole)
         && (hasMajority || !seen.withMajority());
@@ -221,6 +222,10 @@ public final class GatherCoordination extends Coordination {
         || (seen.fingerprint() != 0
             && !Collections.disjoint(replicas, equal.getOrDefault(seen.fingerprint(), Collections.emptySet())))
         || place.nodes().nodes().stream().allMatch(whole));
+  }
+
+  private boolean meetsEachMajority(Predicate<NodeId> replicas) {
+    return !place.nodes().isMoving() && !place.hasMajority(replicas.negate());
   }
 
   /** Those that have answered with all that they have acknowledged. */

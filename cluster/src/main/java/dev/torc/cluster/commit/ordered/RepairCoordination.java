@@ -34,7 +34,7 @@ import java.util.function.ToLongFunction;
  */
 final class RepairCoordination extends Coordination {
 
-  /** A replica that is silent for so long is left out, if two others answer. */
+  /** A replica that is silent for so long, beyond its round trip, is left out, if two others answer. */
   private static final long SILENT_MILLIS = 250;
   private static final int MOST_RANGES = 512;
   private static final long MOST_BYTES = 16 << 20;
@@ -80,9 +80,9 @@ final class RepairCoordination extends Coordination {
    *
    * @param withUnfit whether the fit replicas alone have proved to be too few
    */
-  static List<NodeId> participants(Place place, boolean withUnfit, Routes routes, EventContext context) {
+  static List<NodeId> participants(Place place, boolean withUnfit, EventContext context) {
     Predicate<NodeId> answers = node -> context.isLive(node)
-        && routes.silentMillis(node, context.now()) < SILENT_MILLIS;
+        && context.silentMillis(node) < SILENT_MILLIS;
     var preferred = answers.and(node -> withUnfit || node.equals(context.self()) || context.fitness(node).keepsUp());
     return place.nodes().nodes().stream().filter(place.hasMajority(preferred) ? preferred : context::isLive).toList();
   }
@@ -169,7 +169,8 @@ final class RepairCoordination extends Coordination {
     long patienceMillis = (heard.size() > 2 ? SILENT_MILLIS : context.config().timeoutMillis() / 2)
         + ByteTime.millis(valueBytes + runningBytes);
     context.lateAfter(this, SILENT_MILLIS / 4);
-    heard.entrySet().stream().filter(it -> context.now().steadyMillis() - it.getValue() >= patienceMillis)
+    heard.entrySet().stream().filter(it -> context.now().steadyMillis() - it.getValue() >= patienceMillis
+        + context.estimates().roundTripMillis(it.getKey()))
         .map(Map.Entry::getKey)
         .filter(node -> awaited.contains(node) || running.stream().anyMatch(range -> range.awaits(node))).findFirst()
         .ifPresent(silent -> {

@@ -65,7 +65,7 @@ final class Retries {
         repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), new LinkedHashSet<>()));
         var place = executor.place(conflict.key(), context);
         context.open(new RepairCoordination(conflict.key(),
-            RepairCoordination.participants(place, withUnfit, executor.routes(), context),
+            RepairCoordination.participants(place, withUnfit, context),
             context.config().maxTimeoutMillis(), (equal, later) -> onRepaired(conflict.key())));
       }
     }

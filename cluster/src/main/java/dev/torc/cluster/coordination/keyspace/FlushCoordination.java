@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination.keyspace;
 
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Quorum;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
@@ -71,7 +72,7 @@ public final class FlushCoordination extends CompositeCoordination {
     deleting = keys.size();
     for (int place = 0; place < listed.keys().size(); place++) {
       var key = listed.keys().get(place);
-      var level = Requirement.atLeastMajority(listingLevel(), replicas(key, context).owners());
+      var level = withMajority(listingLevel(), key, context);
       if (Level.QUORUM.equals(level)) {
         delete(key, context);
       } else {
@@ -85,16 +86,21 @@ public final class FlushCoordination extends CompositeCoordination {
     }
   }
 
-  /**
-   * A local level needs its own replicas and a majority. While all are live, a majority of each data centre is both.
-   */
   private void delete(Key key, EventContext context) {
-    var asked = context.requirements().of(key.bytes(), flush.levels()).write().level();
-    var replicas = replicas(key, context);
-    var level = asked.isLocal() && ReplicaOrder.live(replicas, context) == replicas.size()
-        ? Level.EACH_QUORUM
-        : Requirement.atLeastMajority(asked, replicas.owners());
+    var level = withMajority(context.requirements().of(key.bytes(), flush.levels()).write().level(), key, context);
     context.write(context.requirements().write(key, Content.TOMBSTONE, level), new ReplyTarget.Part(this));
+  }
+
+  /** A local level needs its own replicas and a majority. A majority of each data centre is both, if it is live. */
+  private static Level withMajority(Level asked, Key key, EventContext context) {
+    var replicas = replicas(key, context);
+    if (asked.isLocal()) {
+      var order = ReplicaOrder.of(replicas, context);
+      if (Quorum.of(Level.EACH_QUORUM, order.nodes(), replicas, context.ring()).isWithin(order.live())) {
+        return Level.EACH_QUORUM;
+      }
+    }
+    return Requirement.atLeastMajority(asked, replicas.owners());
   }
 
   private static PreferenceList replicas(Key key, EventContext context) {

@@ -82,7 +82,7 @@ public final class ScanCoordination extends Coordination {
       return;
     }
     askNext(false, context);
-    long lateAfter = context.config().speculateAfterMillis();
+    long lateAfter = hedgeMillis(answers.asked(), 0, context);
     lateAtMillis = context.now().steadyMillis() + lateAfter;
     context.wakeAfter(this, lateAfter);
   }

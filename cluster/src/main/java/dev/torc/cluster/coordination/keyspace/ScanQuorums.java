@@ -20,7 +20,8 @@ import java.util.function.Predicate;
 
 /**
  * The replicas that list one group of slots. Keys with different N have different replicas there, and each of these
- * sets must reach the level. The smaller sets lie within the larger ones, so most answers count in several.
+ * sets must reach the level. The smaller sets lie within the larger ones, so most answers count in several. A local
+ * level needs its own quorum beside the majority, because a write may be on either of them alone.
  */
 final class ScanQuorums {
   private record Holders(ReplicaOrder order, Level level, Quorum quorum) {
@@ -38,21 +39,31 @@ final class ScanQuorums {
   }
 
   /** The smallest first. */
-  private final List<Holders> sets;
+  private final List<Holders> sets = new ArrayList<>();
   private final Set<NodeId> asked = new TreeSet<>();
   private final Set<NodeId> answered = new TreeSet<>();
   private final Set<NodeId> failed = new TreeSet<>();
 
   /** @param lists each set of replicas that a wanted key of the group may have */
   ScanQuorums(Collection<PreferenceList> lists, Level wanted, EventContext context) {
-    sets = lists.stream()
-        .sorted(Comparator.comparingInt(PreferenceList::size)).map(owners -> {
-          var order = ReplicaOrder.of(owners, context);
-          var level = wanted.required(owners.size()) > owners.size()
-              ? Level.ALL
-              : Requirement.atLeastMajority(wanted, owners.size());
-          return new Holders(order, level, Quorum.of(level, order.nodes(), owners, context.ring()));
-        }).toList();
+    for (var owners : lists.stream().sorted(Comparator.comparingInt(PreferenceList::size)).toList()) {
+      var local = wanted.isLocal() ? ReplicaOrder.local(owners, context) : owners;
+      if (local.size() > 0 && local.size() < owners.size()) {
+        add(local, wanted, context);
+      }
+      add(owners, wanted.required(owners.size()) > owners.size()
+          ? Level.ALL
+          : Requirement.atLeastMajority(wanted, owners.size()), context);
+    }
+  }
+
+  private void add(PreferenceList owners, Level level, EventContext context) {
+    var order = ReplicaOrder.of(owners, context);
+    sets.add(new Holders(order, level, Quorum.of(level, order.nodes(), owners, context.ring())));
+  }
+
+  Set<NodeId> asked() {
+    return asked;
   }
 
   /** The refusal if too few replicas are live. */

@@ -1,13 +1,17 @@
 package dev.torc.cluster.coordination.operation;
 
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.ByteTime;
 import dev.torc.protocol.command.option.Level;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.Optional;
 
 /**
  * One open operation. It gets events and returns its effects through the {@link EventContext}. The {@code Coordinator}
@@ -23,7 +27,7 @@ public abstract class Coordination {
     LOST
   }
 
-  /** How long a level without a majority waits for a lock. */
+  /** How long a level without a majority waits for a lock, beyond the round trip. */
   protected static final long WEAK_PATIENCE_MILLIS = 50;
 
   private final ReplyTarget target;
@@ -84,13 +88,20 @@ public abstract class Coordination {
     if (!ReplicaOrder.needsMajority(level, replicas, context)) {
       return WEAK_PATIENCE_MILLIS;
     }
-    // While all members are up, each batch can be decided.
-    if (!level.countsHints() || context.ring().members().stream().allMatch(it -> context.isLive(it.id()))) {
+    if (!level.countsHints() || canDecideEachBatch(context)) {
       return Long.MAX_VALUE;
     }
     return ReplicaOrder.live(replicas, context) < majority
         ? WEAK_PATIENCE_MILLIS
         : Math.max(WEAK_PATIENCE_MILLIS + 1, leftMillis(context) / 2);
+  }
+
+  /** Whether too few members are down to take the majority of any key. */
+  private static boolean canDecideEachBatch(EventContext context) {
+    var members = context.ring().members();
+    long down = members.stream().filter(it -> !context.isLive(it.id())).count();
+    return down == 0 || context.requirements().replicaCounts(Optional.empty()).stream()
+        .allMatch(count -> 2 * down < Math.min(members.size(), count == 0 ? context.ring().replicas() : count));
   }
 
   /** The replica has answered, and waits for the end of a lock. So it is not silent. */
@@ -107,7 +118,7 @@ public abstract class Coordination {
     return false;
   }
 
-  /** Each replica that has not answered yet is now replaced by a fallback. */
+  /** Called again and again once the operation is older than {@code hint.after}, so that it finds silent replicas. */
   public void onSilence(EventContext context) {}
 
   /** The operation that keeps the values in the answers to this one ({@link HeldValues}). It must be open. */
@@ -187,6 +198,38 @@ public abstract class Coordination {
 
   public final long silenceMillis(CoordinatorConfig config) {
     return Math.min(config.hintAfterMillis() + extraMillis, timeoutMillis(config) / 2);
+  }
+
+  /** Whether a request of this time has had no answer for {@code hint.after}, beyond the time of the network. */
+  public final boolean isOverdue(NodeId node, long askedAtMillis, EventContext context) {
+    // The values for a disk that hangs pile up, although none of them is on its way.
+    long transferMillis = takesNoWrites(node, context) ? 0 : context.estimates().transferMillis(node, askedAtMillis);
+    return context.now().steadyMillis() - askedAtMillis >= silenceMillis(context.config())
+        + context.estimates().roundTripMillis(node) + transferMillis;
+  }
+
+  /**
+   * Whether the level is reached without this replica's answer. A replica that is only late may hold the last write.
+   */
+  public final boolean givesUp(NodeId replica, long askedAtMillis, EventContext context) {
+    return !context.isLive(replica) || context.silentMillis(replica) >= silenceMillis(context.config())
+        || (takesNoWrites(replica, context) && isOverdue(replica, askedAtMillis, context));
+  }
+
+  private static boolean takesNoWrites(NodeId node, EventContext context) {
+    return context.fitness(node).has(Fitness.Trouble.DISK_FAILING);
+  }
+
+  /** After this time, a request that costs much is sent to a further node. It moves values of this size. */
+  public final long hedgeMillis(NodeId node, long bytes, EventContext context) {
+    return context.estimates().roundTripMillis(node) + context.config().speculateAfterMillis()
+        + Math.min(ByteTime.millis(bytes), timeoutMillis(context.config()) / 4);
+  }
+
+  /** The same for the farthest of these nodes. */
+  public final long hedgeMillis(Collection<NodeId> nodes, long bytes, EventContext context) {
+    return nodes.stream().mapToLong(node -> hedgeMillis(node, bytes, context)).max()
+        .orElse(context.config().speculateAfterMillis());
   }
 
   /** In steady milliseconds. */

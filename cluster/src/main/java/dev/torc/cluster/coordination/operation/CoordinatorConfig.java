@@ -6,15 +6,15 @@ import dev.torc.cluster.version.SiblingLimits;
 /**
  * @param timeoutMillis timeout of a request, without the time for large values
  * @param maxTimeoutMillis timeout of a request with large values, at most
- * @param speculateAfterMillis when another replica is asked because one is late, at most; earlier if the usual latency
- *   of that replica is lower
+ * @param speculateAfterMillis when another replica is asked because one is late, at most and beyond the round trip;
+ *   earlier if the usual latency of that replica is lower
  * @param versionOnlyAboveBytes a replica sends larger values only if it is the first one asked; the others send their
  *   version
  * @param maxOpen open client requests, at most; more are refused as busy
  * @param maxSkewMillis how far the clocks of two machines may differ
  * @param siblings limits for the siblings of a key
- * @param hintAfterMillis after this silence of a replica, another node holds a hint for it; at most half of a request's
- *   timeout
+ * @param hintAfterMillis after this time without an answer, beyond the round trip, another node holds a hint for it; at
+ *   most half of a request's timeout
  * @param sumOnlyAboveElements a replica sends a page with more elements only if it is the first one asked; the others
  *   send their sum
  */

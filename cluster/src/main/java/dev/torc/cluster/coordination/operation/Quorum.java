@@ -15,6 +15,9 @@ import java.util.function.Predicate;
  * <p>
  * While a slot is moving, the level must be reached twice: among the owners, and among the next owners. A node that is
  * both counts in both. Otherwise a quorum of the one set could miss what a quorum of the other has acknowledged.
+ *
+ * <p>
+ * A fallback may be empty. So it counts only when each replica has succeeded, has failed or is given up.
  */
 public final class Quorum {
   public enum Verdict {
@@ -38,6 +41,12 @@ public final class Quorum {
 
   /** The replicas that must be among the successes. */
   private long needed;
+
+  /** The places at which only a fallback succeeds. */
+  private long fallbacks;
+
+  /** The replicas that no fallback waits for, although they may still succeed. */
+  private long givenUp;
 
   /** @param places of the replicas of which so many must succeed */
   private record Part(long places, int required) {}
@@ -107,6 +116,8 @@ public final class Quorum {
   public Quorum again(int places) {
     var again = new Quorum(required, places, next == 0 ? first(places) : owners, requiredNext, next, parts);
     again.needed = needed;
+    again.fallbacks = fallbacks;
+    again.givenUp = ((givenUp | failed) & ~succeeded) | fallbacks;
     return again;
   }
 
@@ -115,8 +126,10 @@ public final class Quorum {
     needed |= 1L << replica;
   }
 
-  /** Adds one replica. While the slot is moving, it does not count. */
+  /** Adds a place for a fallback. While the slot is moving, it does not count. */
   public void grow() {
+    fallbacks |= 1L << size;
+    givenUp |= 1L << size;
     if (next == 0) {
       owners |= 1L << size;
     }
@@ -126,6 +139,30 @@ public final class Quorum {
   public void onSuccess(int replica) {
     succeeded |= 1L << replica;
     failed &= ~(1L << replica);
+  }
+
+  /** A fallback has succeeded in the place of this replica, and {@link #onReplica} may follow. */
+  public void onFallback(int replica) {
+    fallbacks |= hasSucceeded(replica) ? 0 : 1L << replica;
+    givenUp |= failed & 1L << replica;
+    onSuccess(replica);
+  }
+
+  /** The replica itself has succeeded, whether or not a fallback has done so in its place. */
+  public void onReplica(int replica) {
+    fallbacks &= ~(1L << replica);
+    onSuccess(replica);
+  }
+
+  /** @param replicas their places, one bit each */
+  public void onGivenUp(long replicas) {
+    givenUp |= replicas;
+  }
+
+  /** How many replicas have failed or are given up; 0 if the others can reach the level. */
+  public int lacking() {
+    long lacking = (failed | givenUp) & ~succeeded & ~fallbacks;
+    return isReachedBy(~lacking & ~fallbacks) ? 0 : Long.bitCount(lacking);
   }
 
   /** The replica may run on an empty disk, which its former disk may replace again. Its writes are then gone. */
@@ -196,7 +233,8 @@ public final class Quorum {
   }
 
   public Verdict verdict() {
-    if (isReachedBy(succeeded)) {
+    long own = succeeded & ~fallbacks;
+    if (isReachedBy((first(size) & ~(own | failed | givenUp)) == 0 ? succeeded : own)) {
       return Verdict.REACHED;
     }
     return isReachedBy(~failed) ? Verdict.PENDING : Verdict.IMPOSSIBLE;

@@ -101,6 +101,12 @@ public final class Refusals {
         "no replica that answered" + within + " has the writes of the context");
   }
 
+  /** @param limit that a replica has named in its refusal; null if there was none */
+  public static Outcome newerValueLost(String limit) {
+    return new Outcome.Refused(Reason.READ_LEVEL, "a replica has a newer value and did not send it, and too few others "
+        + "have answered" + (limit == null ? "" : "; " + limit));
+  }
+
   /** The replica that holds the elements of a session does not take part. */
   public static Outcome noHolder() {
     return new Outcome.Refused(Reason.READ_LEVEL,

@@ -5,8 +5,8 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * The replicas of a key in the order in which they are asked:
@@ -19,62 +19,68 @@ import java.util.function.Predicate;
  * </ol>
  *
  * <p>
- * This node moves to its group if it is slow or catching up itself.
+ * This node moves to its group if it is slow or catching up itself. Within a group, the nearest replica comes first.
+ * Replicas at about the same distance keep the order of the ring, which spreads the load.
  *
  * @param live how many of the replicas are live; they come first
  */
 public record ReplicaOrder(List<NodeId> nodes, int live) {
   private static final int TIMES = 2;
 
+  /** Distances count as equal within this time, and within {@link #EQUAL_PART} of the shorter one. */
+  private static final long EQUAL_MICROS = 3_000;
+  private static final int EQUAL_PART = 32;
+
+  private enum Group {
+    SELF,
+    READY,
+    BEHIND,
+    SLOW,
+    DOWN
+  }
+
   public static ReplicaOrder of(PreferenceList replicas, EventContext context) {
-    return ordered(replicas, replicas.contains(context.self()), context);
+    return of(replicas.nodes(), context);
   }
 
-  private static ReplicaOrder ordered(PreferenceList replicas, boolean selfFirst, EventContext context) {
-    var nodes = new ArrayList<NodeId>(replicas.size());
-    if (selfFirst && isReady(context.self(), context)) {
-      nodes.add(context.self());
-    }
-    boolean haveSelf = !nodes.isEmpty();
-    int slow = 0;
-    int behind = 0;
-    for (var replica : replicas.nodes()) {
-      if (context.isLive(replica) && !(haveSelf && replica.equals(context.self()))) {
-        if (isReady(replica, context)) {
-          nodes.add(replica);
-        } else if (context.isSlow(replica)) {
-          slow++;
-        } else {
-          behind++;
-        }
+  /** An insertion sort, because there are few replicas, and "about the same distance" is no total order. */
+  public static ReplicaOrder of(List<NodeId> replicas, EventContext context) {
+    var nodes = new NodeId[replicas.size()];
+    var groups = new Group[nodes.length];
+    int live = 0;
+    for (int i = 0; i < nodes.length; i++) {
+      var node = replicas.get(i);
+      var group = groupOf(node, context);
+      int place = i;
+      for (; place > 0 && (group == groups[place - 1]
+          ? group != Group.DOWN && isNearer(node, nodes[place - 1], context)
+          : group.compareTo(groups[place - 1]) < 0); place--) {
+        nodes[place] = nodes[place - 1];
+        groups[place] = groups[place - 1];
       }
+      nodes[place] = node;
+      groups[place] = group;
+      live += group == Group.DOWN ? 0 : 1;
     }
-    if (behind > 0) {
-      addRest(replicas, nodes, replica -> context.isLive(replica) && !context.isSlow(replica));
+    if (live > 0 && groups[live - 1] == Group.SLOW && groups[0] != Group.SLOW) {
+      context.announce(Event.SLOW_PASSED_OVER);
     }
-    if (slow > 0) {
-      if (!nodes.isEmpty()) {
-        context.announce(Event.SLOW_PASSED_OVER);
-      }
-      addRest(replicas, nodes, context::isLive);
-    }
-    int live = nodes.size();
-    if (live < replicas.size()) {
-      addRest(replicas, nodes, replica -> true);
-    }
-    return new ReplicaOrder(nodes, live);
+    return new ReplicaOrder(Arrays.asList(nodes), live);
   }
 
-  private static boolean isReady(NodeId node, EventContext context) {
-    return !context.isSlow(node) && !context.isBehind(node);
+  private static Group groupOf(NodeId node, EventContext context) {
+    if (!context.isLive(node)) {
+      return Group.DOWN;
+    }
+    if (context.isSlow(node)) {
+      return Group.SLOW;
+    }
+    return context.isBehind(node) ? Group.BEHIND : node.equals(context.self()) ? Group.SELF : Group.READY;
   }
 
-  private static void addRest(PreferenceList replicas, List<NodeId> nodes, Predicate<NodeId> which) {
-    for (var replica : replicas.nodes()) {
-      if (which.test(replica) && !nodes.contains(replica)) {
-        nodes.add(replica);
-      }
-    }
+  private static boolean isNearer(NodeId node, NodeId other, EventContext context) {
+    long micros = context.estimates().distanceMicros(node);
+    return micros + micros / EQUAL_PART + EQUAL_MICROS < context.estimates().distanceMicros(other);
   }
 
   /** How many of the replicas are live. */

@@ -27,7 +27,6 @@ import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -47,7 +46,8 @@ import java.util.stream.IntStream;
  * <p>
  * <b>Large values</b> cross the network once. The first replica sends its record whatever its size. The others send
  * only the version of a large record. Equal versions mean equal records; if they differ, the record is fetched as well.
- * The same holds for a page of elements and its sum. If that second fetch is late, R other replicas are enough.
+ * The same holds for a page of elements and its sum. If that second fetch is late or fails, R other replicas are
+ * enough. They are asked afterwards, and no fallback counts among them.
  *
  * <p>
  * <b>A read of outlines</b> gets no large value. If it must repair one, an {@link OutlineRepair} does that. It repairs
@@ -66,8 +66,9 @@ import java.util.stream.IntStream;
  * 2 completes an operation on the key, the read begins again after a pause.
  *
  * <p>
- * <b>Fallbacks</b> replace replicas that are down or silent, if the level allows it. A fallback returns what it holds
- * for any replica of the key. It is never repaired: a hint is only for writes that its owner has missed.
+ * <b>Fallbacks</b> replace replicas that are down or silent, if the level allows it. They count only when no other
+ * replica can still answer ({@link Quorum}). A fallback returns what it holds for any replica of the key. It is never
+ * repaired: a hint is only for writes that its owner has missed.
  */
 public final class ReadCoordination extends Coordination {
   private static final long ASK_AGAIN_MILLIS = 20;
@@ -96,8 +97,6 @@ public final class ReadCoordination extends Coordination {
   private Quorum upToDate;
   private boolean replied;
 
-  /** Whether a replica waits for a lock. A fallback must not replace it, because it would not know the batch. */
-  private boolean waitsForLocks;
   /** The limit that a replica has named in its refusal; null if there was none. */
   private String limit;
   /** The deletion of the whole key that was known before this read began; null if none was. */
@@ -160,6 +159,7 @@ public final class ReadCoordination extends Coordination {
     for (int i = 0; i < answers.first(); i++) {
       askNext(context);
     }
+    answers.onGivenUp((1L << order.size()) - (1L << order.live()));
     askFallbacks(missing, context);
   }
 
@@ -214,9 +214,7 @@ public final class ReadCoordination extends Coordination {
 
   /** Asks for the record. If {@code whole} is false, a large record is answered with its version only. */
   private void fetch(int place, boolean whole, EventContext context) {
-    var source = sources.get(place);
-    source.isFetching = true;
-    source.wasAskedWhole = whole;
+    sources.onAsked(place, whole);
     int limit = whole || read.selected() != Selected.NONE
         ? StoreStep.Fetch.NO_LIMIT
         : context.config().versionOnlyAboveBytes();
@@ -228,7 +226,7 @@ public final class ReadCoordination extends Coordination {
           whole ? StoreStep.Fetch.NO_LIMIT : context.config().sumOnlyAboveElements());
       case Selected.Range range -> new StoreStep.FetchRange(read.key(), range);
     };
-    context.ask(this, source.node, step.outlining(read.bound().outlineAboveBytes()));
+    context.ask(this, sources.get(place).node, step.outlining(read.bound().outlineAboveBytes()));
   }
 
   @Override
@@ -275,20 +273,25 @@ public final class ReadCoordination extends Coordination {
 
   @Override
   public void onLocked(NodeId replica) {
-    waitsForLocks = true;
+    sources.get(sources.placeOf(replica)).isLocked = true;
   }
 
   @Override
   public boolean keepsHints() {
-    return read.level().countsHints();
+    return mayAskFallbacks();
   }
 
-  /** Each silent replica gets one fallback. */
+  /** If the replicas that are not given up are too few, each of the others gets one fallback. */
   @Override
   public void onSilence(EventContext context) {
-    if (!replied && !waitsForLocks && !awaitsMigration) {
-      askFallbacks(order.size() - replicasAmong(answers) - sources.fallbacks(), context);
+    if (replied || awaitsMigration) {
+      return;
     }
+    long givenUp = sources.replicasWhere(source -> !source.isLocked && givesUp(source.node, startedAt, context));
+    var open = upToDate == null ? answers : upToDate;
+    open.onGivenUp(givenUp);
+    askFallbacks(open.lacking() - sources.fallbacks(), context);
+    goOn(context);
   }
 
   // Step 2: merge.
@@ -298,13 +301,14 @@ public final class ReadCoordination extends Coordination {
     int place = sources.placeOf(node);
     var source = sources.get(place);
     source.isFetching = false;
+    source.isLocked = false;
     source.isCatchingUp |= answer instanceof StoreAnswer.CatchingUp;
     source.hasLostSynced |= Refusals.isOfLostData(answer, context);
     if (upToDate == null && answer instanceof StoreAnswer.Failed failed && failed.equals(MigrationStep.UNFINISHED)) {
       onUnfinished(place, context);
       return;
     }
-    var record = source.take(answer.content(), readsElements(), sources.isFallback(place));
+    var record = sources.take(place, answer.content(), readsElements());
     if (record != null) {
       onRecord(place, record.merge(sources.sharePages()), context);
     } else if (answer instanceof StoreAnswer.Merged && upToDate != null) {
@@ -323,7 +327,7 @@ public final class ReadCoordination extends Coordination {
     if (order.live() < majority) {
       needsLocks = false;
       fetch(place, true, context);
-    } else if (leftMillis(context) <= 2 * ASK_AGAIN_MILLIS) {
+    } else if (leftMillis(context) <= 2 * ASK_AGAIN_MILLIS + context.estimates().farthestMillis(order.nodes())) {
       finish(Refusals.of(MigrationStep.UNFINISHED), context);
     } else {
       awaitsMigration = true;
@@ -394,7 +398,15 @@ public final class ReadCoordination extends Coordination {
       finish(tooFewAnswers(""), context);
     } else {
       askNext(context);
+      goOn(context);
+    }
+  }
+
+  private void goOn(EventContext context) {
+    if (upToDate == null) {
       settleIfComplete(context);
+    } else if (upToDate.verdict() == Verdict.REACHED) {
+      conclude(context);
     }
   }
 
@@ -425,11 +437,13 @@ public final class ReadCoordination extends Coordination {
 
   private void settleIfComplete(EventContext context) {
     if (upToDate != null || answers.verdict() != Verdict.REACHED
-        || !hasAllValues(context) && !leavesOutMissing()) {
+        || (!hasAllValues(context) && !read.bound().after().isCoveredBy(merged.version()))) {
       return;
     }
     if (contains(read.bound())) {
-      settle(context);
+      if (!sources.oweValues(merged) || leavesOutMissing(context)) {
+        settle(context);
+      }
     } else if (read.level().isLocal() && read.bound().provesReaped() > order.size()) {
       // The replicas of one data centre are too few to prove that the session's write was deleted and reaped.
       var terms = sameRead(context).terms().at(Level.EACH_QUORUM);
@@ -456,21 +470,30 @@ public final class ReadCoordination extends Coordination {
   }
 
   /**
-   * Whether the read continues without the sources whose values are missing, because enough others have answered. Such
-   * a source may have failed since its first answer.
+   * Whether the read continues without the values that are missing, because R replicas lack them. Those that were asked
+   * before the read learned of these values are asked again.
    */
-  private boolean leavesOutMissing() {
-    long complete = sources.where(source -> source.isContainedIn(merged));
-    if (!answers.isReachedAmong(complete) || !read.bound().after().isCoveredBy(merged.version())) {
-      return false;
-    }
+  private boolean leavesOutMissing(EventContext context) {
+    long complete = sources.replicasWhere(source -> source.isContainedIn(merged));
+    long fresh = complete & sources.askedAfterOwed(merged);
+    boolean isLeftOut = answers.isReachedAmong(fresh);
     for (int i = 0; i < sources.size(); i++) {
-      if (sources.get(i).hasAnswered() && (complete & 1L << i) == 0) {
-        sources.get(i).withdraw();
+      var source = sources.get(i);
+      if (isLeftOut && source.hasAnswered() && !source.isContainedIn(merged)) {
+        source.withdraw();
         answers.onWithdrawal(i);
+      } else if (!isLeftOut && (complete & ~fresh & 1L << i) != 0 && !source.isFetching
+          && answers.isReachedAmong(complete)) {
+        fetch(i, false, context);
       }
     }
-    return true;
+    if (!isLeftOut && openCalls() == 0) {
+      askRest(context);
+      if (openCalls() == 0 && !asksAgain) {
+        finish(Refusals.newerValueLost(limit), context);
+      }
+    }
+    return isLeftOut;
   }
 
   /**
@@ -498,12 +521,10 @@ public final class ReadCoordination extends Coordination {
     }
   }
 
-  /**
-   * A fallback may hold what the client has seen. But it also counts. So while all replicas are up, they first get the
-   * time of a write that is on its way.
-   */
+  /** A fallback may hold what the client has seen. While all replicas are up, the write is probably on its way. */
   private void askForHints(EventContext context) {
-    if (order.live() < order.size() || context.now().steadyMillis() - startedAt >= context.config().hintAfterMillis()) {
+    if (order.live() < order.size() || context.now().steadyMillis() - startedAt >= context.config().hintAfterMillis()
+        + context.estimates().farthestMillis(order.nodes())) {
       askFallbacks(2 * order.size() - sources.size(), context);
     }
   }
@@ -608,7 +629,10 @@ public final class ReadCoordination extends Coordination {
 
   private void beginAgain(EventContext context) {
     context.end(this);
-    context.open(new ReadCoordination(sameRead(context), owners(context), target(), context));
+    var again = new ReadCoordination(sameRead(context), owners(context), target(), context);
+    again.sources.onKnown(merged.version());
+    again.knownDeletion = knownDeletion;
+    context.open(again);
   }
 
   private void repairAllBehind(EventContext context) {
@@ -655,10 +679,8 @@ public final class ReadCoordination extends Coordination {
 
   private void conclude(EventContext context) {
     if (wasReplacedMeanwhile()) {
-      context.end(this);
-      var again = new ReadCoordination(sameRead(context), owners(context), target(), context);
-      again.knownDeletion = merged.deleted(Source.BEGINNING);
-      context.open(again);
+      knownDeletion = merged.deleted(Source.BEGINNING);
+      beginAgain(context);
       return;
     }
     replied = true;
@@ -696,22 +718,11 @@ public final class ReadCoordination extends Coordination {
     return !deleted.equals(knownDeletion) && sources.knowOtherThan(deleted);
   }
 
-  /**
-   * What the replicas say of the elements that the read leaves out. Empty if a deletion of the whole key was not the
-   * same at all of them. It is by now. The next owners of a moving slot may lack elements, so they are not asked.
-   */
+  /** The next owners of a moving slot may lack elements, so they are not asked. */
   private List<Survey> surveys() {
-    var surveys = new ArrayList<Survey>();
-    for (int i = 0; i < order.size() && read.selected() instanceof Selected.Range; i++) {
-      var source = sources.get(i);
-      if (answers.hasSucceeded(i) && !answers.isOnlyNext(i) && source.others != null) {
-        if (!source.deleted.equals(merged.deleted(Source.BEGINNING))) {
-          return List.of();
-        }
-        surveys.add(source.others);
-      }
-    }
-    return surveys;
+    return read.selected() instanceof Selected.Range
+        ? sources.surveys(place -> answers.hasSucceeded(place) && !answers.isOnlyNext(place), merged)
+        : List.of();
   }
 
   /**

@@ -1,16 +1,23 @@
 package dev.torc.cluster.coordination.read;
 
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /** The nodes that one read may ask: its replicas, then the fallbacks. A node's index is its place in a quorum. */
 final class ReadSources {
   private final List<Source> all;
   private final int replicas;
+  private int answers;
+
+  /** What an earlier attempt of the read has learned. */
+  private VersionVector known = VersionVector.EMPTY;
 
   ReadSources(List<NodeId> replicas) {
     this.replicas = replicas.size();
@@ -62,6 +69,56 @@ final class ReadSources {
   /** The same without the fallbacks. */
   long replicasWhere(Predicate<Source> test) {
     return fallbacks() == 0 ? where(test) : where(test) & (1L << replicas) - 1;
+  }
+
+  void onAsked(int place, boolean whole) {
+    var source = all.get(place);
+    source.isFetching = true;
+    source.wasAskedWhole = whole;
+    source.askedAfter = answers;
+  }
+
+  /** As {@link Source#take}. */
+  StoredRecord take(int place, StoreAnswer answer, boolean readsElements) {
+    return all.get(place).take(answer, ++answers, readsElements, isFallback(place));
+  }
+
+  void onKnown(VersionVector version) {
+    known = version;
+  }
+
+  /** Whether the read has learned of a write that the merged record lacks. */
+  boolean oweValues(StoredRecord merged) {
+    for (int i = 0; i < all.size(); i++) {
+      if (all.get(i).owesValues(merged)) {
+        return true;
+      }
+    }
+    return !merged.version().covers(known);
+  }
+
+  /** The replicas that were asked after the read had learned of all such writes. */
+  long askedAfterOwed(StoredRecord merged) {
+    int last = all.stream().filter(it -> it.owesValues(merged)).mapToInt(it -> it.namedIn).max().orElse(0);
+    return replicasWhere(source -> source.answeredAfter >= last);
+  }
+
+  /**
+   * What these replicas say of the elements that the read leaves out. Empty if a deletion of the whole key was not the
+   * same at all of them. It is by now.
+   */
+  List<Survey> surveys(IntPredicate counts, StoredRecord merged) {
+    var surveys = new ArrayList<Survey>();
+    for (int i = 0; i < replicas; i++) {
+      var source = all.get(i);
+      if (counts.test(i) && source.others != null) {
+        if (!source.deleted.equals(merged.deleted(Source.BEGINNING))) {
+          return List.of();
+        }
+        surveys.add(source.others);
+      }
+    }
+    return surveys;
   }
 
   /** Where the shortest page ends. */

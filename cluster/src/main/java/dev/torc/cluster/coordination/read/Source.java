@@ -23,6 +23,9 @@ final class Source {
   /** Whether the last fetch asked for the record whatever its size. */
   boolean wasAskedWhole;
   boolean isCatchingUp;
+
+  /** Whether its answer waits for the end of a lock. A fallback would not know the batch, so it is not given up. */
+  boolean isLocked;
   /** Whether it may have lost synced writes, too. Then it counts at no level. */
   boolean hasLostSynced;
   /** The version of its record; null without an answer. */
@@ -42,6 +45,20 @@ final class Source {
   /** By its record of the key. */
   VersionVector deleted;
 
+  /** How many answers the read had when it last asked this source, and when it asked for the present answer. */
+  int askedAfter;
+  int answeredAfter;
+
+  /**
+   * The versions that it has named without their values, and whether it has sent a sum without its page. Both outlast
+   * its answer, which may be withdrawn.
+   */
+  private VersionVector named = VersionVector.EMPTY;
+  private boolean owesPage;
+
+  /** The number of its last answer without values. */
+  int namedIn;
+
   Source(NodeId node) {
     this.node = node;
   }
@@ -49,21 +66,26 @@ final class Source {
   /**
    * Notes the answer to a fetch.
    *
+   * @param number of the answer among those of the read, from 1
    * @return what the answer adds to the merged record; null if it answers no fetch
    */
-  StoredRecord take(StoreAnswer answer, boolean readsElements, boolean isFallback) {
+  StoredRecord take(StoreAnswer answer, int number, boolean readsElements, boolean isFallback) {
+    answeredAfter = askedAfter;
     return switch (answer) {
       case StoreAnswer.Held held -> onRecord(held.record(), Key.LAST_PLACE,
           !isFallback && (readsElements || held.record().collectionType().isPresent()));
       case StoreAnswer.HeldVersion held -> {
         version = held.version();
         siblings = held.siblings();
+        onNamed(number);
         yield StoredRecord.EMPTY;
       }
       case StoreAnswer.HeldPage held -> onRecord(held.record(), held.lastPlace(), true);
       case StoreAnswer.HeldPageSum held -> {
         onRecord(held.record(), held.lastPlace(), true);
         summed = held;
+        owesPage = true;
+        onNamed(number);
         yield StoredRecord.EMPTY;
       }
       case StoreAnswer.HeldRange held -> {
@@ -74,11 +96,17 @@ final class Source {
     };
   }
 
+  private void onNamed(int number) {
+    named = named.merge(version);
+    namedIn = number;
+  }
+
   private StoredRecord onRecord(StoredRecord record, int endOfPage, boolean isOfCollection) {
     version = record.version();
     siblings = record.siblings().size();
     elements = record.elements();
     lastPlace = endOfPage;
+    owesPage = false;
     summed = null;
     deleted = isOfCollection ? record.deleted(BEGINNING) : null;
     return record;
@@ -95,6 +123,7 @@ final class Source {
     }
     var record = summed.record();
     elements = other.elements;
+    owesPage = false;
     summed = null;
     return record;
   }
@@ -117,6 +146,11 @@ final class Source {
   boolean isContainedIn(StoredRecord merged) {
     return version != null && !lacksPage() && merged.version().covers(version)
         && (siblings >= merged.siblings().size() || !version.equals(merged.version()));
+  }
+
+  /** Whether it has told of a write that the merged record lacks. */
+  boolean owesValues(StoredRecord merged) {
+    return owesPage || (namedIn > 0 && !merged.version().covers(named)) || (hasAnswered() && !isContainedIn(merged));
   }
 
   boolean isEqualTo(StoredRecord merged, int lastPlace) {

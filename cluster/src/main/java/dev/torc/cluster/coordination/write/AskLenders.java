@@ -40,10 +40,12 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
   private final Quorum quorum;
   private int asked;
   private boolean isLocked;
+  private final long startedAt;
 
   AskLenders(Request.Write write, Level level, ReplyTarget target, EventContext context) {
     super(target, write.terms().timeoutMillis());
     this.level = level;
+    this.startedAt = context.now().steadyMillis();
     this.replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
     var counting = level.isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
     this.order = ReplicaOrder.of(counting, context);
@@ -161,7 +163,13 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
 
   @Override
   public final void onSilence(EventContext context) {
-    if (!isLocked) {
+    long inTime = 0;
+    for (int i = 0; i < order.live(); i++) {
+      var replica = order.at(i);
+      boolean isLate = isOverdue(replica, startedAt, context) || givesUp(replica, startedAt, context);
+      inTime |= quorum.hasSucceeded(i) || !isLate ? 1L << i : 0;
+    }
+    if (!isLocked && (quorum.verdict() == Quorum.Verdict.REACHED || !quorum.isReachedBy(inTime))) {
       giveUp(TOO_FEW, context);
     }
   }

@@ -224,8 +224,7 @@ public final class BorrowedWrites {
       } else if (outcome.equals(BorrowDot.NEEDS_RECORD)) {
         putBack(0);
         borrowActor(context);
-      } else if (outcome.equals(AskLenders.ALL_LENT)
-          && context.now().steadyMillis() - running.getFirst().sinceMillis < context.config().hintAfterMillis()) {
+      } else if (outcome.equals(AskLenders.ALL_LENT) && mayWaitForActor(running.getFirst(), context)) {
         putBack(0);
         context.wakeAfter(this, 1);
       } else {
@@ -233,6 +232,12 @@ public final class BorrowedWrites {
         running.clear();
         start(context);
       }
+    }
+
+    /** The other nodes return their actors after a round trip to the lender. */
+    private static boolean mayWaitForActor(Waiting first, EventContext context) {
+      return context.now().steadyMillis() - first.sinceMillis < context.config().hintAfterMillis()
+          + context.estimates().farthestMillis(replicas(first.write, context).nodes());
     }
 
     /** After a refusal nothing is applied, and the writes that wait would meet the same. */

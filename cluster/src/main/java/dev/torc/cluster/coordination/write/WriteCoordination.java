@@ -303,11 +303,8 @@ public final class WriteCoordination extends Coordination {
 
   @Override
   public void onSilence(EventContext context) {
-    if (dot == null || phase == Phase.PUTTING_ABOVE || phase == Phase.REPLACED) {
-      context.wakeAfter(this, silenceMillis(context.config()));
-    } else {
+    if (dot != null && phase != Phase.PUTTING_ABOVE && phase != Phase.REPLACED) {
       replication.onSilence(context);
-      context.wakeAfter(this, silenceMillis(context.config()));
       conclude(context);
     }
   }
@@ -319,11 +316,6 @@ public final class WriteCoordination extends Coordination {
     } else if (phase == Phase.REPLACED) {
       putAbove(context);
     }
-  }
-
-  @Override
-  public void onWake(EventContext context) {
-    onSilence(context);
   }
 
   @Override
@@ -430,7 +422,7 @@ public final class WriteCoordination extends Coordination {
       replicate(present, context);
     } else {
       phase = Phase.REPLACED;
-      context.lateAfter(this, context.config().speculateAfterMillis());
+      context.lateAfter(this, hedgeMillis(replicas.nodes(), 0, context));
     }
   }
 

@@ -17,12 +17,13 @@ import java.util.List;
 
 /**
  * Brings one write to each replica of its key. A live replica gets the record. If a replica is down, fails or is
- * silent, the next fallback gets the record as a hint. If no fallback is left, this node holds the hint.
+ * overdue, the next fallback gets the record as a hint. If no fallback is left, this node holds the hint.
  *
  * <p>
  * Hints are written at every level, because they are how a replica gets what it missed. They count towards W only at a
  * level that says so. There, either the replica or its fallback fills the replica's place, and no node fills two
- * places. A hint on this node fills none, because this node has already been counted.
+ * places. A hint on this node fills none, because this node has already been counted. A hint for a replica that is late
+ * counts only when that replica is given up ({@link Quorum}). A read would wait for it, and not find the hint.
  *
  * <p>
  * A fallback can be silent itself. Then the next one gets the hint after the same wait. When the write ends, this node
@@ -34,6 +35,8 @@ final class WriteReplication {
   private final PreferenceList replicas;
   private final PreferenceList counting;
   private final boolean countsHints;
+  /** Whether a hint is as good as a replica. */
+  private final boolean takesAny;
   private final Quorum quorum;
   private Fallbacks fallbacks;
   private StoredRecord record = StoredRecord.EMPTY;
@@ -48,8 +51,10 @@ final class WriteReplication {
   private long asked;
   private long own;
   private long locked;
-  /** The value of {@code asked} at the last check for silence. */
-  private long askedBefore;
+  /** When the record was sent to the replicas, and to the last fallback of each place. */
+  private long sentAtMillis;
+  private long[] askedAtMillis;
+
   /** Hints that this node's own store has not confirmed yet. */
   private int openOwn;
   /** Whether one of these steps is the record itself. Their answers look alike, so it counts with the last one. */
@@ -65,6 +70,7 @@ final class WriteReplication {
     this.replicas = replicas;
     this.counting = counting;
     this.countsHints = level.countsHints();
+    this.takesAny = level == Level.ANY;
     this.quorum = Quorum.of(level, counting, ring);
   }
 
@@ -99,8 +105,7 @@ final class WriteReplication {
       onAcknowledged(self);
     } else if (countsHints && !replicas.nodes().stream().allMatch(context::isLive)) {
       kept = 1;
-      quorum.onSuccess(0);
-      self = 0;
+      quorum.onFallback(0);
     }
     send(self, context);
   }
@@ -132,6 +137,8 @@ final class WriteReplication {
    * Sends the record to the other replicas. One copy goes to each other data centre, and a replica there passes it on.
    */
   private void send(int self, EventContext context) {
+    sentAtMillis = context.now().steadyMillis();
+    quorum.onGivenUp(takesAny ? -1 : 0);
     var merge = new StoreStep.Merge(key, record);
     boolean hasLinks = context.ring().hasDataCenters();
     var here = hasLinks ? context.ring().dataCenter(context.self()) : "";
@@ -152,10 +159,9 @@ final class WriteReplication {
     if (!far.isEmpty()) {
       passedOn = context.askThrough(by, far, merge);
       if (!passedOn.isEmpty()) {
-        context.lateAfter(by, context.config().speculateAfterMillis());
+        context.lateAfter(by, by.hedgeMillis(far, record.valueBytes(), context));
       }
     }
-    askedBefore = asked;
   }
 
   /** Sends the record itself to each replica that should have got it from another one and has not answered. */
@@ -180,7 +186,7 @@ final class WriteReplication {
       asked &= ~bit(place);
       kept |= bit(place);
       if (countsHints) {
-        quorum.onSuccess(place);
+        quorum.onFallback(place);
       }
     }
   }
@@ -208,6 +214,10 @@ final class WriteReplication {
       }
     } else if (place >= 0) {
       onLost(place, context);
+      if (!context.isLive(node)) {
+        // It may have had the only copy for its data centre.
+        onLate(context);
+      }
     } else {
       place = fallbacks.placeOf(node);
       if (((kept | own) & bit(place)) == 0 && fallbacks.isLatest(node)) {
@@ -217,19 +227,26 @@ final class WriteReplication {
     }
   }
 
-  /** Replaces each replica, and each fallback, that has been silent since the last check. */
+  /** Gives up the replicas that are silent. Each replica or fallback that is overdue gets a fallback. */
   void onSilence(EventContext context) {
-    long silent = askedBefore;
     for (int i = 0; i < replicas.size(); i++) {
-      if (isOpen(i) && (locked & ~lost & bit(i)) == 0) {
-        if ((silent & asked & bit(i)) != 0) {
-          addFallbacks(i, context);
-        } else {
-          addFallbackOnce(i, context);
-        }
+      var replica = replicas.nodes().get(i);
+      if (((acknowledged | (locked & ~lost)) & bit(i)) != 0) {
+        continue;
+      }
+      if (countsHints && by.givesUp(replica, sentAtMillis, context)) {
+        quorum.onGivenUp(bit(i));
+      }
+      if (isOpen(i) && ((asked & bit(i)) == 0
+          ? needsFallback(replica, sentAtMillis, context)
+          : needsFallback(fallbacks.latest(i), askedAtMillis[i], context))) {
+        addFallbacks(i, context);
       }
     }
-    askedBefore = asked;
+  }
+
+  private boolean needsFallback(NodeId node, long sinceMillis, EventContext context) {
+    return by.isOverdue(node, sinceMillis, context) || by.givesUp(node, sinceMillis, context);
   }
 
   /** The write ends: this node holds a hint for each replica that is still open. */
@@ -270,12 +287,13 @@ final class WriteReplication {
     acknowledged |= bit(place);
     int counted = place(place);
     if (counted >= 0) {
-      quorum.onSuccess(counted);
+      quorum.onReplica(counted);
     }
   }
 
   private void onLost(int place, EventContext context) {
     lost |= bit(place);
+    quorum.onGivenUp(countsHints ? bit(place) : 0);
     addFallbackOnce(place, context);
     failUnlessReplaced(place);
   }
@@ -289,6 +307,7 @@ final class WriteReplication {
   private void addFallbacks(int place, EventContext context) {
     if (fallbacks == null) {
       fallbacks = Fallbacks.ofWrite(key, replicas, record, context);
+      askedAtMillis = new long[replicas.size()];
     }
     var node = fallbacks.take(place, context);
     if (node == null) {
@@ -296,6 +315,7 @@ final class WriteReplication {
       failUnlessReplaced(place);
     } else {
       asked |= bit(place);
+      askedAtMillis[place] = context.now().steadyMillis();
       context.ask(by, node, new HintStep.Keep(replicas.nodes().get(place), key, record));
     }
   }

@@ -32,7 +32,7 @@ class SilenceTranscriptTest extends Transcript {
     live(SECOND, FOURTH, FIFTH);
     ask(write("v", Level.SLOPPY));
     says(stores(1, stored(MINE)), send(SECOND, 2, HLC, merge(MINE)), send(FOURTH, 3, HLC, keep(THIRD, MINE)));
-    says(afterMillis(SILENCE), sendNow(FIFTH, 4, keep(SECOND, MINE)), store(5, keep(THIRD, MINE)));
+    says(afterSilence(SILENCE), sendNow(FIFTH, 4, keep(SECOND, MINE)), store(5, keep(THIRD, MINE)));
     says(stores(5, merged()));
     says(answers(4, merged()), reply(written(MINE, 1)));
     nothingIsOpen();
@@ -43,7 +43,7 @@ class SilenceTranscriptTest extends Transcript {
     live(FOURTH, SECOND);
     ask(write("v", Level.SLOPPY));
     stores(1, stored(MINE));
-    says(afterMillis(SILENCE), store(4, keep(SECOND, MINE)), store(5, keep(THIRD, MINE)));
+    says(afterSilence(SILENCE), store(4, keep(SECOND, MINE)), store(5, keep(THIRD, MINE)));
     stores(4, merged());
     stores(5, merged());
     says(answers(3, merged()), reply(written(MINE, 1)));
@@ -56,7 +56,7 @@ class SilenceTranscriptTest extends Transcript {
     ask(write("v", Level.QUORUM));
     stores(1, stored(MINE));
     answers(2, merged());
-    says(afterMillis(SILENCE), sendNow(FIFTH, 4, keep(THIRD, MINE)));
+    says(afterSilence(SILENCE), sendNow(FIFTH, 4, keep(THIRD, MINE)));
     says(answers(3, failed(StoreAnswer.Cause.DISK, "full")));
     says(answers(4, merged()));
     nothingIsOpen();
@@ -68,8 +68,8 @@ class SilenceTranscriptTest extends Transcript {
     ask(write("v", Level.QUORUM));
     stores(1, stored(MINE));
     answers(2, merged());
-    says(afterMillis(SILENCE), sendNow(FOURTH, 4, keep(THIRD, MINE)));
-    says(afterMillis(SILENCE), store(5, keep(THIRD, MINE)));
+    says(afterSilence(SILENCE), sendNow(FOURTH, 4, keep(THIRD, MINE)));
+    says(afterSilence(SILENCE), store(5, keep(THIRD, MINE)));
     nothingIsOpen();
   }
 
@@ -78,8 +78,8 @@ class SilenceTranscriptTest extends Transcript {
     live(SECOND, THIRD, FOURTH, FIFTH);
     ask(write("v", Level.QUORUM));
     stores(1, stored(MINE));
-    says(afterMillis(SILENCE), sendNow(FOURTH, 4, keep(SECOND, MINE)), sendNow(FIFTH, 5, keep(THIRD, MINE)));
-    says(afterMillis(SILENCE), store(6, keep(SECOND, MINE)), store(7, keep(THIRD, MINE)),
+    says(afterSilence(SILENCE), sendNow(FOURTH, 4, keep(SECOND, MINE)), sendNow(FIFTH, 5, keep(THIRD, MINE)));
+    says(afterSilence(SILENCE), store(6, keep(SECOND, MINE)), store(7, keep(THIRD, MINE)),
         reply(new Outcome.Uncertain("1 of 2 acknowledged in 1000 ms, the write may be applied")));
     nothingIsOpen();
   }

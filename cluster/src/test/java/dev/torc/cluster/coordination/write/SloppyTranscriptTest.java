@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.Transcript;
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -60,12 +62,12 @@ class SloppyTranscriptTest extends Transcript {
   }
 
   @Test
-  void aHintAtAFallbackCountsAtSloppyAndNotAtQuorum() {
+  void aHintDoesNotCountWhileALiveReplicaCanAnswer() {
     live(SECOND, FOURTH, FIFTH);
     ask(write("v", Level.SLOPPY));
     says(stores(1, stored(MINE)), send(SECOND, 2, HLC, merge(MINE)), send(FOURTH, 3, HLC, keep(THIRD, MINE)));
-    says(answers(3, merged()), reply(written(MINE, 1)));
-    says(answers(2, merged()));
+    says(answers(3, merged()));
+    says(answers(2, merged()), reply(written(MINE, 2)));
     nothingIsOpen();
 
     live(SECOND, FOURTH, FIFTH);
@@ -107,9 +109,8 @@ class SloppyTranscriptTest extends Transcript {
     live(SECOND, THIRD, FOURTH, FIFTH);
     ask(write("v", Level.SLOPPY));
     stores(1, stored(MINE));
-    says(afterMillis(490));
-    now = now.plus(18);
-    says(coordinator.onTick(now), sendAt(FOURTH, 4, keep(SECOND, MINE)), sendAt(FIFTH, 5, keep(THIRD, MINE)));
+    says(afterSilence(490));
+    says(afterSilence(18), sendAt(FOURTH, 4, keep(SECOND, MINE)), sendAt(FIFTH, 5, keep(THIRD, MINE)));
     says(answers(3, merged()), reply(written(MINE)));
     says(answers(5, merged()));
     says(answers(4, merged()));
@@ -191,8 +192,7 @@ class SloppyTranscriptTest extends Transcript {
     says(ask(read(Level.SLOPPY)), store(1, fetch()), send(SECOND, 2, fetchIfSmall()));
     stores(1, held(MINE));
     says(answers(2, failed(StoreAnswer.Cause.DISK, "unreadable")), send(FOURTH, 3, fetchKept(LARGE)));
-    now = now.plus(508);
-    says(coordinator.onTick(now), sendAt(FIFTH, 4, fetchKept(LARGE)));
+    says(afterSilence(508), sendAt(FIFTH, 4, fetchKept(LARGE)));
     says(answers(4, held(NOTHING)), reply(new Outcome.Found(MINE, 1, Outcome.Found.UNKNOWN_AGE)));
   }
 
@@ -236,7 +236,6 @@ class SloppyTranscriptTest extends Transcript {
         "write level sloppy needs 2 nodes for the key's 3 replicas, 0 of these and 1 fallbacks can be reached")));
   }
 
-  /** A fallback counts, so its answer could complete the read before a second replica is repaired. */
   @Test
   void whileAllReplicasAreUpASessionFirstWaitsForItsWrite() {
     live(SECOND, THIRD, FOURTH, FIFTH);
@@ -259,6 +258,116 @@ class SloppyTranscriptTest extends Transcript {
     says(answers(4, held(MINE)), announce(Event.REPAIRED_BEFORE_ANSWER), store(5, merge(MINE)),
         send(SECOND, 6, merge(MINE)));
     assertThat(coordinator.open()).isOne();
+  }
+
+  @Test
+  void aHintForAReplicaThatAnswersPingsIsWrittenAndDoesNotCount() {
+    live(SECOND, FOURTH, FIFTH);
+    ask(write("v", Level.SLOPPY));
+    stores(1, stored(MINE));
+    answers(3, merged());
+    says(afterPings(508, SECOND), sendAt(FIFTH, 4, keep(SECOND, MINE)));
+    says(answers(4, merged()));
+    says(answers(2, merged()), reply(written(MINE, 2)));
+  }
+
+  @Test
+  void aHintCountsOnceTheLastLiveReplicaFallsSilent() {
+    live(SECOND, FOURTH);
+    ask(write("v", Level.SLOPPY));
+    stores(1, stored(MINE));
+    answers(3, merged());
+    afterPings(200, SECOND);
+    says(afterSilence(308), store(4, keep(SECOND, MINE)));
+    says(afterSilence(200), reply(written(MINE, 1)));
+  }
+
+  @Test
+  void aHintCountsForAnOverdueReplicaWhoseDiskTakesNoWrites() {
+    live(SECOND, FOURTH);
+    coordinator.onFitness(SECOND, Fitness.of(Fitness.Trouble.DISK_FAILING));
+    ask(write("v", Level.SLOPPY));
+    stores(1, stored(MINE));
+    says(answers(3, merged()));
+    says(afterPings(508, SECOND), store(4, keep(SECOND, MINE)), reply(written(MINE, 1)));
+  }
+
+  @Test
+  void theTimeOfAHintCountsFromTheSendAndBeyondTheRoundTrip() {
+    live(SECOND, THIRD, FOURTH, FIFTH);
+    isAway(THIRD, 200);
+    ask(write("v", Level.SLOPPY));
+    afterSilence(100);
+    stores(1, stored(MINE));
+    answers(2, merged());
+    says(afterSilence(690));
+    says(afterSilence(50), sendAt(FOURTH, 4, keep(THIRD, MINE)));
+  }
+
+  @Test
+  void aReadAsksNoFallbackWhileBytesOfItsReplicasArrive() {
+    live(SECOND, FOURTH, FIFTH);
+    ask(read(Level.SLOPPY));
+    stores(1, held(NOTHING));
+    says(afterPings(508, SECOND));
+    says(afterPings(300, SECOND));
+    says(answers(2, held(MINE)), announce(Event.REPAIRED_BEFORE_ANSWER), store(3, merge(MINE)));
+    says(stores(3, merged()), reply(found(MINE)));
+  }
+
+  @Test
+  void twoFallbacksDoNotEndAReadWhileTheLastReplicaCanAnswer() {
+    live(SECOND, FOURTH, FIFTH);
+    ask(read(Level.SLOPPY));
+    says(stores(1, failed(StoreAnswer.Cause.DISK, "unreadable")), send(FOURTH, 3, fetchKept(LARGE)));
+    says(answers(3, held(NOTHING)));
+    says(afterPings(508, SECOND), sendAt(FIFTH, 4, fetchKept(LARGE)));
+    says(answers(4, held(NOTHING)));
+    says(answers(2, held(MINE)), reply(new Outcome.Found(MINE, 1, Outcome.Found.UNKNOWN_AGE)));
+  }
+
+  @Test
+  void besideOneDeadNodeNoFallbackReplacesAReplicaThatWaitsForALock() {
+    live(SECOND, FOURTH, FIFTH);
+    ask(read(Level.SLOPPY));
+    stores(1, held(NOTHING));
+    answers(2, new StoreAnswer.Locked(held(NOTHING), List.of(7L), false));
+    says(afterPings(800, SECOND));
+  }
+
+  @Test
+  void noFallbackDisprovesANewerVersion() {
+    live(SECOND, FOURTH, FIFTH);
+    ask(read(Level.SLOPPY));
+    stores(1, held(OLD));
+    says(answers(2, new StoreAnswer.HeldVersion(OLD.merge(MINE).version(), 2)), send(SECOND, 3, fetch()));
+    says(coordinator.onPeerDown(SECOND, now), send(FOURTH, 4, fetchKept(LARGE)));
+    says(answers(4, held(NOTHING)), reply(Refusals.newerValueLost(null)));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aReplicaThatLackedANewerVersionEarlierIsAskedAgain() {
+    live(SECOND, THIRD, FOURTH, FIFTH);
+    ask(read(Level.SLOPPY));
+    stores(1, held(NOTHING));
+    answers(2, new StoreAnswer.HeldVersion(MINE.version(), 1));
+    says(coordinator.onPeerDown(SECOND, now), send(THIRD, 4, fetchIfSmall()));
+    says(answers(4, held(NOTHING)), store(5, fetchIfSmall()));
+    says(stores(5, held(MINE)), announce(Event.REPAIRED_BEFORE_ANSWER), send(THIRD, 6, merge(MINE)));
+    says(answers(6, merged()), reply(found(MINE)));
+  }
+
+  @Test
+  void aSessionsFallbackDoesNotReplaceTheRepairOfALiveReplica() {
+    live(SECOND, FOURTH, FIFTH);
+    ask(new Request.Read(KEY, Asked.terms(Level.SLOPPY),
+        new ReadBound(Context.of(MINE.version()), ReadBound.ANY_AGE, false)));
+    stores(1, held(NOTHING));
+    answers(2, held(NOTHING));
+    answers(4, held(MINE));
+    says(stores(5, merged()));
+    says(answers(6, merged()), reply(found(MINE)));
   }
 
   private void live(NodeId... peers) {

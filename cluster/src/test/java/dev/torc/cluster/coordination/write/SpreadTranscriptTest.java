@@ -1,5 +1,7 @@
 package dev.torc.cluster.coordination.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
@@ -69,6 +71,22 @@ class SpreadTranscriptTest extends Transcript {
     says(afterMillis(LATE + 8), send(FAR.get(2), 6, HLC, merge(MINE)));
     says(answers(6, merged()), reply(written(MINE, 5)));
     nothingIsOpen();
+  }
+
+  @Test
+  void theNearestReplicaPassesItOnAndGetsTheTimeOfItsRoundTrip() {
+    FAR.forEach(node -> isAway(node, node.equals(FAR.get(2)) ? 80 : 90));
+    ask(write("v", Level.ALL));
+    says(stores(1, stored(MINE)), send(B, 2, HLC, merge(MINE)),
+        new Effect.Send(FAR.get(2), spread(FIRST + 3, now.wallMillis() + TIMEOUT, FAR.get(0), FAR.get(1))));
+    says(afterMillis(90 + LATE - 8));
+  }
+
+  @Test
+  void theOthersGetTheRecordAtOnceIfTheReplicaThatPassesItOnFails() {
+    writes();
+    assertThat(coordinator.onPeerDown(FAR.get(0), now)).contains(send(FAR.get(1), 7, HLC, merge(MINE)),
+        send(FAR.get(2), 8, HLC, merge(MINE)));
   }
 
   @Test

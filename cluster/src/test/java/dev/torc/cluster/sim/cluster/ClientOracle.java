@@ -166,15 +166,10 @@ public final class ClientOracle {
     };
   }
 
-  /**
-   * While there are no faults, a sloppy quorum consists of replicas. This does not hold if a peer was silent for so
-   * long that a fallback was asked.
-   */
+  /** While there are no faults, a sloppy quorum consists of replicas, however long they take. */
   private void checkSloppyQuorum(Operation operation, Level level, int replicas) {
-    long millis = cluster.kernel().now() - operation.startedAt;
-    boolean mayUseFallback = !operation.startedWell || millis >= SimConfig.COORDINATOR.hintAfterMillis();
     violations().check(
-        mayUseFallback || !level.equals(Level.SLOPPY)
+        !operation.startedWell || !level.equals(Level.SLOPPY)
             || replicas >= Math.min(operation.sloppyQuorum, sloppyQuorum(operation)),
         Invariant.SLOPPY_IS_QUORUM, () -> operation.request + " counted only replicas: " + replicas);
   }

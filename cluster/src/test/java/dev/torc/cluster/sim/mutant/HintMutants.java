@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.mutant;
 
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
@@ -43,6 +44,16 @@ final class HintMutants {
       return request instanceof Request.Write it && it.level().equals(Level.QUORUM)
           ? new Request.Write(it.key(), it.content(), it.keepsExpiry(), it.causality(), it.terms().at(Level.SLOPPY))
           : request;
+    }
+  }
+
+  /** Gives up a replica that is only late, so that its fallback counts. */
+  static final class TakesLateForSilent extends Mutant {
+    @Override
+    public CoordinatorConfig config() {
+      var as = super.config();
+      return new CoordinatorConfig(as.timeoutMillis(), as.speculateAfterMillis(), as.versionOnlyAboveBytes(),
+          as.maxOpen(), as.maxSkewMillis(), as.siblings(), 1, as.maxTimeoutMillis(), as.sumOnlyAboveElements());
     }
   }
 

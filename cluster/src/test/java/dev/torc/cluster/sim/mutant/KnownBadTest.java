@@ -162,6 +162,7 @@ class KnownBadTest {
     HINT_COUNTS_AT_A_QUORUM(Invariant.ACKNOWLEDGED_BY_ENOUGH,
         HintMutants.CountsAtAQuorum::new),
     SLOPPY_IS_ONE(Invariant.SLOPPY_IS_QUORUM, HintMutants.SloppyIsOne::new),
+    TAKES_LATE_FOR_SILENT(Invariant.SLOPPY_IS_QUORUM, HintMutants.TakesLateForSilent::new),
     TAKES_ONE_FOR_A_SLOPPY_QUORUM(Invariant.READS_SEE_WRITES, HintMutants.TakesOneForASloppyQuorum::new),
     HINT_DROPPED_UNDER_WAY(Invariant.HINTS_REACH_THEIR_OWNER,
         HintMutants.DropsWhatIsUnderWay::new),
