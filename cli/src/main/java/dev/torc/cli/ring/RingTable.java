@@ -34,9 +34,10 @@ public final class RingTable {
   public static String render(List<RingView> views, boolean isSecure) {
     var view = views.getFirst();
     var syncs = views.stream().collect(Collectors.toMap(RingView::name, RingView::syncMicros, Math::max));
+    boolean hasDataCenters = view.nodes().stream().map(RingView.Member::dataCenter).distinct().count() > 1;
     var rows = new ArrayList<List<String>>();
     rows.add(HEAD);
-    view.nodes().forEach(node -> rows.add(cells(node, syncs.getOrDefault(node.name(), -1L))));
+    view.nodes().forEach(node -> rows.add(cells(node, hasDataCenters, syncs.getOrDefault(node.name(), -1L))));
     var table = new StringBuilder(align(rows, FIRST_FIGURE, LAST_FIGURE));
     var ports = view.nodes().stream().map(node -> isSecure ? node.tlsPort() : node.clusterPort())
         .filter(port -> port > 0).map(String::valueOf).collect(Collectors.joining(", "));
@@ -74,8 +75,9 @@ public final class RingTable {
     return table.toString();
   }
 
-  private static List<String> cells(RingView.Member node, long syncMicros) {
-    return List.of(node.name(), node.address(), node.state(), node.zone(),
+  private static List<String> cells(RingView.Member node, boolean hasDataCenters, long syncMicros) {
+    return List.of(node.name(), node.address(), node.state(),
+        hasDataCenters ? node.dataCenter() + "/" + node.zone() : node.zone(),
         String.format(Locale.ROOT, "%.1f %%", node.sharePercent()), node.keys() < 0 ? "-" : Long.toString(node.keys()),
         bytes(node.diskBytes()), age(node.uptimeSeconds()), node.phi(),
         age(node.comparedSeconds()), millis(syncMicros), node.suspectedBy());

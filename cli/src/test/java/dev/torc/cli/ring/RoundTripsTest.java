@@ -58,6 +58,12 @@ class RoundTripsTest {
   }
 
   @Test
+  void withSeveralDataCentersAZoneIsNamedWithItsOwn() {
+    assertThat(RingTable.render(views(1, 2, i -> "zone=z,data_center=d" + i, (from, to) -> 1), false))
+        .contains(" d0/z ", " d1/z ");
+  }
+
+  @Test
   void aSingleNodeHasNoTable() {
     assertThat(RoundTrips.render(views(1, 1, i -> "zone=z", (from, to) -> 1))).isEmpty();
   }

@@ -36,6 +36,8 @@ class DataCenterTest {
         assertThat(nodes.ask(0, "KV.TOPOLOGY", "REPLICAS", "south", "1")).isEqualTo("OK");
         nodes.awaitSettled(0, load, "a", "b", "c", OTHER);
       }
+      assertThat(nodes.ask(0, "INFO", "torc").lines()).contains("can_lose_data_centers_plain:north,south",
+          "can_lose_data_centers_ordered:south");
       assertThat(nodes.ask(3, "SET", "of:all", "v")).isEqualTo("OK");
       try (var load = Load.lightlyOn("north", nodes.ports().subList(0, 3))) {
         load.awaitProgress(100);
