@@ -95,7 +95,7 @@ class Place {
   }
 }
 
-/** Calls `request` at random times with a random place, without waiting. Returns the ms of each place, and the errors. */
+/** Calls `request` at random times and places, without waiting. Returns the ms of each place, and the errors. */
 async function arrive(places, request, { rate, seconds }) {
   const [millis, errors, open] = [places.map(() => []), [], []];
   const begin = nowSeconds() + LEAD_IN * seconds;

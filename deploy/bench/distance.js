@@ -119,12 +119,13 @@ async function publish(part, table, cases, [torc, redis], options) {
       values: [torc, redis].map(server => figure(charted, test, server, `${place} p50 ms`)),
     }))),
     hasOneScale: true,
-    note: `Shorter is better. Round trips: A-B ${ab} ms, A-C ${ac} ms, B-C ${bc} ms. A sync takes ${options.syncMs} ms.`,
+    note: `Shorter is better. Round trips: A-B ${ab}, A-C ${ac}, B-C ${bc} ms. A sync takes ${options.syncMs} ms.`,
   }));
   const shown = new Table();
   for (const { roundTrips, tests } of cases) {
     for (const test of tests) {
-      const times = (server, percent) => PLACES.map(place => figure(roundTrips, test, server, `${place} p${percent} ms`))
+      const times = (server, percent) => PLACES
+        .map(place => figure(roundTrips, test, server, `${place} p${percent} ms`))
         .map(millis => millis.toFixed(millis < 10 ? 1 : 0)).join(', ');
       shown.add({
         'round trips': roundTrips, request: LABELS[test], 'Torc, p50': times(torc, 50), 'Redis, p50': times(redis, 50),
@@ -142,7 +143,7 @@ async function run(options) {
   const part = options.page && new PagePart(options.page, 'distance');
   findClients();
   if (!isInstalled(PROGRAMS.redis3)) {
-    throw new Failure(`there is no program ${PROGRAMS.redis3}; run compat-tests/servers/fetch, or set REDIS3 to its path`);
+    throw new Failure(`there is no program ${PROGRAMS.redis3}; run compat-tests/servers/fetch, or set REDIS3`);
   }
   await enterNamespace(() => printHeading(options));
   await startNetwork();
@@ -151,8 +152,10 @@ async function run(options) {
   const redis = await startRedis(ports.slice(PLACES.length), options);
   const torc = await startTorc(ports.slice(0, PLACES.length), options);
   await Promise.all([torc, redis].map(server => server.places[0].fill()));
-  const cases = [...options.roundTrips.map(roundTrips => ({ roundTrips, tests: options.tests, seconds: options.seconds })),
-    ...options.far === 'none' ? [] : [{ roundTrips: options.far, tests: FAR_TESTS, seconds: 2 * options.seconds }]];
+  const cases = options.roundTrips.map(roundTrips => ({ roundTrips, tests: options.tests, seconds: options.seconds }));
+  if (options.far !== 'none') {
+    cases.push({ roundTrips: options.far, tests: FAR_TESTS, seconds: 2 * options.seconds });
+  }
   console.error('warm-up');
   setRoundTrips(() => 2);
   await warmUp([...new Set(cases.flatMap(each => each.tests))], torc.places, WARM_UP_SECONDS * options.warmUps);

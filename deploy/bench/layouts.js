@@ -52,8 +52,8 @@ async function start(layout, options) {
   nodes.forEach(node => node.start());
   await settle(nodes);
   for (const center of layout.replicas ? new Set(layout.nodes.map(centerOf)) : []) {
-    await until(`${center} has its replicas`,
-      async () => await ask(ports[0], 'KV.TOPOLOGY', 'REPLICAS', center, layout.replicas) === 'OK', { limitSeconds: 30 });
+    await until(`${center} has its replicas`, async () =>
+      await ask(ports[0], 'KV.TOPOLOGY', 'REPLICAS', center, layout.replicas) === 'OK', { limitSeconds: 30 });
   }
   await until('no slot moves', async () => field(await ask(ports[0], 'INFO', 'torc'), 'topology_slots_left') === '0');
   for (const node of nodes) {

@@ -1,6 +1,6 @@
 // Delays the packets between the machines of a benchmark: network DEVICE FILE. See network.js.
-// It reads each packet from 127.0.0.a to 127.0.1.b from the tun device. When the packet is due, it writes it back as one
-// from 127.0.1.a to 127.0.0.b. That exchange of two bytes leaves all checksums valid.
+// It reads each packet from 127.0.0.a to 127.0.1.b from the tun device. When the packet is due, it writes it back as
+// one from 127.0.1.a to 127.0.0.b. That exchange of two bytes leaves all checksums valid.
 // FILE has a 32-bit number for each a and b: the delay in µs, or a negative one if the packets are lost.
 #define _GNU_SOURCE
 #include <err.h>

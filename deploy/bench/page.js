@@ -22,7 +22,8 @@ class PagePart {
   }
 
   write(lines) {
-    fs.writeFileSync(this.page, fs.readFileSync(this.page, 'utf8').replace(this.pattern, () => `${lines.join('\n')}\n`));
+    const text = fs.readFileSync(this.page, 'utf8');
+    fs.writeFileSync(this.page, text.replace(this.pattern, () => `${lines.join('\n')}\n`));
   }
 }
 

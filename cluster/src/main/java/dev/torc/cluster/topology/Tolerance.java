@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /**
  * Which zones and data centres the cluster can lose, one at a time, while all other nodes are up. It can lose one if
@@ -126,7 +125,9 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
     }
 
     private static TreeMap<String, Long> sizes(List<Place> nodes, Function<Place, String> name) {
-      return nodes.stream().collect(Collectors.groupingBy(name, TreeMap::new, Collectors.counting()));
+      var sizes = new TreeMap<String, Long>();
+      nodes.forEach(node -> sizes.merge(name.apply(node), 1L, Long::sum));
+      return sizes;
     }
 
     private List<String> names() {
