@@ -7,13 +7,13 @@ import java.util.function.BooleanSupplier;
  * Background work follows it only while it has requests too.
  */
 public final class BackgroundTicks {
-  private final Runnable tick;
+  private final Pulse.Task tick;
   private final BooleanSupplier isBusy;
   private long tickedMillis = Long.MIN_VALUE / 2;
   private long busyMillis = Long.MIN_VALUE / 2;
 
   /** @param isBusy whether background work has an open request, or is due */
-  public BackgroundTicks(Runnable tick, BooleanSupplier isBusy) {
+  public BackgroundTicks(Pulse.Task tick, BooleanSupplier isBusy) {
     this.tick = tick;
     this.isBusy = isBusy;
   }

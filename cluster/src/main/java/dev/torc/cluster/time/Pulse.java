@@ -13,16 +13,20 @@ public final class Pulse {
   static final long SLOW_MILLIS = 100;
   static final int CALM_TICKS = 10;
 
+  public interface Task {
+    void run();
+  }
+
   /** A timer of the loop. */
   public interface Timer {
     /** @return stops the timer */
-    Runnable every(long millis, Runnable task);
+    Task every(long millis, Task task);
   }
 
   private final Timer timer;
-  private final Runnable tick;
+  private final Task tick;
   private final BooleanSupplier isBusy;
-  private Runnable end = () -> {};
+  private Task end = () -> {};
   private boolean isQuick;
   private int calm;
 
@@ -31,7 +35,7 @@ public final class Pulse {
    *
    * @param isBusy whether an operation is open
    */
-  public Pulse(Timer timer, Runnable tick, BooleanSupplier isBusy) {
+  public Pulse(Timer timer, Task tick, BooleanSupplier isBusy) {
     this.timer = timer;
     this.tick = tick;
     this.isBusy = isBusy;

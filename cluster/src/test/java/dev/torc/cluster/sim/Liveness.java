@@ -38,12 +38,14 @@ public final class Liveness {
   private final SimCluster cluster;
   private final CommandWorkload commands;
   private final LevelWorkload levels;
+  private final Distances distances;
 
   private Liveness(long seed, Mutant mutant) {
     kernel = new SimKernel(seed, Boolean.getBoolean("sim.trace"));
     cluster = new SimCluster(kernel, SimConfig.of(seed).lasting(FAULTS_MILLIS), mutant);
     cluster.oracle().rest();
     cluster.gossip();
+    distances = Distances.draw(cluster);
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     Simulation.keepTime(cluster);
@@ -67,6 +69,7 @@ public final class Liveness {
     cluster.network().heal();
     cluster.nodes().forEach(node -> node.disk().take(GOOD_DISK_MILLIS));
     kernel.runUntil(FAULTS_MILLIS + HEALING_MILLIS);
+    distances.check();
   }
 
   private void endure(Sickness sickness) {

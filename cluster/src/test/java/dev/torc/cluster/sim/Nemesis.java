@@ -43,7 +43,8 @@ public final class Nemesis {
     var troubles = Fitness.Trouble.values();
     for (var node : cluster.nodes().stream().filter(SimNode::isUp).toList()) {
       for (var about : cluster.nodes()) {
-        var report = Fitness.FIT.with(troubles[random.nextInt(troubles.length)], !isOver && random.nextInt(3) == 0);
+        var report = Fitness.FIT.with(troubles[random.nextInt(troubles.length)], !isOver && random.nextInt(3) == 0)
+            .withRemoteness(isOver ? 0 : random.nextInt(2));
         node.coordinators().forEach(coordinator -> coordinator.onFitness(about.id(), report));
       }
     }

@@ -204,11 +204,16 @@ public final class QuietEnd {
     }
   }
 
-  /** Anti-entropy never ends, but each single comparison does. */
+  /**
+   * Anti-entropy never ends, but each single comparison does. Between distant nodes the periodic requests overlap, so
+   * the network is short while this waits for a moment without any.
+   */
   private void checkNothingIsOpen() {
+    cluster.network().ignoreDistances(true);
     for (int i = 0; i < COMPARISON_MILLIS && cluster.nodes().stream().anyMatch(QuietEnd::isBusy); i++) {
       pass(1);
     }
+    cluster.network().ignoreDistances(false);
     cluster.clients().checkAllAnswered();
     for (var node : cluster.nodes()) {
       int operations = node.coordinators().stream().mapToInt(Coordinator::open).sum();

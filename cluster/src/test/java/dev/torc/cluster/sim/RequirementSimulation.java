@@ -50,9 +50,11 @@ public final class RequirementSimulation {
 
   public static Result run(long seed, Mutant mutant, boolean tracing) {
     var run = new RequirementSimulation(seed, mutant, tracing);
+    var distances = Distances.draw(run.cluster);
     run.start();
     run.disturb();
     run.end();
+    distances.check();
     return new Result(run.cluster.violations().found(), run.kernel.trace(),
         run.tenants.stream().mapToInt(Tenant::sent).sum(), run.tenants.stream().mapToInt(Tenant::compared).sum());
   }

@@ -23,6 +23,10 @@ public enum Sickness {
   ONLY_TCP,
   /** TCP sends a tenth of its messages again, after its timeout. */
   LOSSY,
+  /** Its round trips take 300 ms. */
+  FAR,
+  /** A firewall forgets its connections every five seconds. */
+  FORGOTTEN,
   CLOCK_AHEAD,
   CLOCK_BEHIND,
   CLOCK_JUMPING,
@@ -60,6 +64,7 @@ public enum Sickness {
   private void disturbLinks(SimNode node, SimNode neighbour) {
     var cluster = node.cluster();
     var network = cluster.network();
+    var peers = cluster.nodes().stream().map(SimNode::index).filter(peer -> peer != node.index()).toList();
     Predicate<SimNetwork.Envelope> isOwn = it -> it.from() == node.index() || it.to().equals(node.id());
     switch (this) {
       case MUTE -> cluster.nodes().forEach(peer -> network.cut(node.index(), peer.index()));
@@ -72,6 +77,12 @@ public enum Sickness {
       case ONLY_UDP -> lose(isOwn, network);
       case ONLY_TCP -> network.dropDatagrams(node.index());
       case LOSSY -> network.disturbConnections(it -> isOwn.test(it) && cluster.kernel().happens(0.1) ? 200 : 0);
+      case FAR -> peers.forEach(peer -> network.setDistance(node.index(), peer, 300, 0));
+      case FORGOTTEN -> {
+        Runnable forget = () -> peers.forEach(peer -> network.forgetConnections(node.index(), peer));
+        forget.run();
+        cluster.kernel().every(5_000, forget);
+      }
       case DEAD_BESIDE_STALE_COPY -> {
         lose(it -> it.from() == node.index() && it.to().equals(neighbour.id()) && SimNetwork.isAsk(it.message()),
             network);

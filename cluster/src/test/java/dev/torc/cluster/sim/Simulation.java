@@ -50,6 +50,7 @@ public final class Simulation {
   /** Nodes leave and join, and clients use collections and ordered commands, beside all other faults and clients. */
   static Result run(long seed, boolean tracing) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), Mutant.NONE, true);
+    Distances.draw(cluster);
     return run(seed, cluster, true, List.of(MergedWorkloads.of(cluster), new CommandWorkload(cluster)));
   }
 

@@ -7,13 +7,13 @@ import org.junit.jupiter.api.Test;
 
 class PulseTest {
   private long period;
-  private Runnable task;
+  private Pulse.Task task;
   private int timers;
   private int ticks;
   private boolean busy;
   private final Pulse pulse = new Pulse(this::every, () -> ticks++, () -> busy);
 
-  private Runnable every(long millis, Runnable done) {
+  private Pulse.Task every(long millis, Pulse.Task done) {
     period = millis;
     task = done;
     timers++;

@@ -4,6 +4,7 @@ import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.time.CoreShortage;
+import dev.torc.cluster.time.Pulse;
 import dev.torc.engine.table.RunQueue;
 import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
@@ -88,7 +89,7 @@ public final class LoopTurn implements Loop {
   }
 
   /** Runs the task periodically. The result stops that. */
-  public Runnable every(long millis, Runnable task) {
+  public Pulse.Task every(long millis, Pulse.Task task) {
     long timer = context.owner().setPeriodic(millis, due -> task.run());
     return () -> context.owner().cancelTimer(timer);
   }

@@ -64,13 +64,13 @@ final class SimLoop implements Executor {
     pulse.quicken();
   }
 
-  private Runnable every(long millis, Runnable task) {
+  private Pulse.Task every(long millis, Pulse.Task task) {
     var isCancelled = new boolean[1];
     repeat(millis, task, isCancelled);
     return () -> isCancelled[0] = true;
   }
 
-  private void repeat(long millis, Runnable task, boolean[] isCancelled) {
+  private void repeat(long millis, Pulse.Task task, boolean[] isCancelled) {
     kernel.after(millis, () -> execute(() -> {
       if (!isCancelled[0]) {
         repeat(millis, task, isCancelled);

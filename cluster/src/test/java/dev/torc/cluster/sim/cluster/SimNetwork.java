@@ -56,6 +56,7 @@ public final class SimNetwork {
   private double loss;
   private double tail;
   private ToLongFunction<Envelope> hiddenMillis = envelope -> 0;
+  private boolean ignoresDistances;
   private int withoutDatagrams = -1;
 
   SimNetwork(SimCluster cluster, SimConfig config) {
@@ -101,6 +102,11 @@ public final class SimNetwork {
       wires[from][to] = new Wire(cluster.kernel());
     }
     return wires[from][to];
+  }
+
+  /** While this is set, messages travel as between nodes without a distance. Pings keep theirs. */
+  public void ignoreDistances(boolean ignores) {
+    ignoresDistances = ignores;
   }
 
   /** The delay in one direction; 0 if the nodes were given no distance. */
@@ -200,7 +206,7 @@ public final class SimNetwork {
 
   private void carry(Envelope envelope, int to, int bytes, long moreMillis) {
     var kernel = cluster.kernel();
-    var wire = wires[envelope.from()][to];
+    var wire = ignoresDistances ? null : wires[envelope.from()][to];
     long lateMillis = moreMillis + (kernel.happens(tail) ? tailMillis() : wire == null ? kernel.between(1, 6) : 0);
     Runnable arrival = () -> arrive(envelope, to);
     if (wire == null) {

@@ -499,7 +499,7 @@ public final class SimNode {
     }
     long age = moment().wallMillis() - envelope.sentWallMillis();
     boolean late = age > SimConfig.SKEW_MILLIS && age > Math.max(timeoutMillis(envelope.message()),
-        cluster.gossips() ? SimConfig.PROLONGING.maxTimeoutMillis() : 0) + SimConfig.SKEW_MILLIS;
+        cluster.gossips() ? cluster.coordinatorConfig().maxTimeoutMillis() : 0) + SimConfig.SKEW_MILLIS;
     var parts = new ArrayList<PeerMessage.Single>();
     for (var part : SimNetwork.parts(envelope.message())) {
       if (passes(envelope.from(), part)) {

@@ -94,6 +94,8 @@ public enum Invariant {
   COUNTERS_ARE_RIGHT,
   /** After all faults end, each request succeeds. */
   RECOVERS,
+  /** A healthy network causes no hint, recovery, unfit node, closed link or change of executor, however slow it is. */
+  DISTANCE_IS_NO_FAULT,
   /** After all faults end, replicas become equal without any request. */
   REPLICAS_CONVERGE,
   /** The trees that replicas compare match their records. */

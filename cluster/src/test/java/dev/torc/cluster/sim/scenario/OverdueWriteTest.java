@@ -58,6 +58,8 @@ class OverdueWriteTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void itFailsNoWriteOfAnotherClient(boolean isAtReplica) {
+    // The clients do not wait for their replies.
+    schedule.maxOpen = 1_000;
     schedule.begin(5, false, "a").withQuickDisks();
     var replicas = IntStream.of(schedule.replicas("a")).boxed().toList();
     int node = IntStream.range(0, 5).filter(it -> replicas.contains(it) == isAtReplica && it != replicas.getFirst())

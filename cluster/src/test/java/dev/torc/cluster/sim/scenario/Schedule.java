@@ -86,12 +86,13 @@ class Schedule extends Mutant {
   SimCluster cluster;
   long seed = 1;
   long timeoutMillis = 30_000;
+  int maxOpen = SimConfig.MAX_OPEN;
   PolicyTable policies = SimConnection.POLICIES;
 
   /** Requests wait long, so that a test has time between its steps. */
   @Override
   public CoordinatorConfig config() {
-    return new CoordinatorConfig(timeoutMillis, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS,
+    return new CoordinatorConfig(timeoutMillis, 50, SimConfig.LARGE_BYTES, maxOpen, SimConfig.SKEW_MILLIS,
         SiblingLimits.NONE, 500, 90_000);
   }
 

@@ -7,18 +7,18 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimReply;
+import dev.torc.cluster.sim.cluster.Troubles;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.version.SiblingLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A healthy cluster with distances, exact time and the default settings of a real node. Only the network and the syncs
@@ -37,14 +37,13 @@ class Wan extends Schedule {
   /** The estimates of the links have settled by then, and no peer counts as new. */
   private static final long WARM_MILLIS = 6_000;
   /** Within this time after a reply, all replicas have the outcome. */
-  private static final long SETTLED_MILLIS = 600;
-  private static final List<Effect.Event> OF_A_FAULT = List.of(Effect.Event.BATCH_RECOVERED,
-      Effect.Event.STRONG_HANDED_ON, Effect.Event.BATCH_ABORTED_UNANSWERED, Effect.Event.REFUSED_LATE);
+  private static final long SETTLED_MILLIS = 300;
 
   /**
    * @param roundTrips how often the time holds the round trip from the client's node to its nearest majority
    * @param syncs of all nodes, also after the reply
-   * @param messages that coordinators send to peers, also after the reply. Answers do not count
+   * @param messages that coordinators send to peers, also after the reply. Answers do not count. Both counts include
+   *   the work of other clients
    */
   record Cost(String reply, long millis, long roundTrips, long syncs, long messages) {}
 
@@ -91,7 +90,7 @@ class Wan extends Schedule {
   }
 
   private final List<Client> clients = new ArrayList<>();
-  private final Set<String> seen = new TreeSet<>();
+  private Troubles troubles;
   private Consumer<SimNetwork> layout;
   int loops = 1;
 
@@ -135,13 +134,7 @@ class Wan extends Schedule {
   private Wan start(SimConfig config, Consumer<SimNetwork> distances) {
     layout = distances;
     begin(config, false);
-    cluster.watch(step -> {
-      if (step instanceof HintStep.Keep) {
-        seen.add("a hint");
-      }
-    });
-    cluster.kernel().every(100, () -> cluster.nodes().forEach(
-        node -> node.fitness().complaint().ifPresent(complaint -> seen.add("node " + node.index() + " " + complaint))));
+    troubles = new Troubles(cluster);
     pass(WARM_MILLIS);
     return this;
   }
@@ -180,7 +173,7 @@ class Wan extends Schedule {
     var replies = new TreeMap<Long, SimReply>();
     commands.accept(reply -> replies.put(now() - sentMillis, reply));
     passUntil(() -> !replies.isEmpty());
-    pass(SETTLED_MILLIS);
+    pass(clients.isEmpty() ? SETTLED_MILLIS : 0);
     long millis = replies.firstKey();
     return new Cost(replies.get(millis).text(), millis, millis / majorityMillis(node), cluster.costs().syncs() - syncs,
         cluster.costs().messages() - messages);
@@ -204,14 +197,14 @@ class Wan extends Schedule {
 
   /** What must not happen on a healthy network, however slow it is. */
   List<String> troubles() {
-    var troubles = new ArrayList<>(seen);
-    OF_A_FAULT.stream().filter(event -> count(event) > 0).forEach(event -> troubles.add(count(event) + " " + event));
-    if (cluster.costs().closedLinks() > 0) {
-      troubles.add(cluster.costs().closedLinks() + " closed links");
-    }
-    clients.forEach(client -> client.errors().stream().limit(1).forEach(error -> troubles.add(error.text())));
-    cluster.violations().found().forEach((invariant, first) -> troubles.add(invariant + " " + first));
-    return troubles;
+    var found = new ArrayList<>(troubles.found());
+    clients.forEach(client -> client.errors().stream().limit(1).forEach(error -> found.add(error.text())));
+    cluster.violations().found().forEach((invariant, first) -> found.add(invariant + " " + first));
+    return found;
+  }
+
+  int countAll(Predicate<Effect.Event> events) {
+    return Stream.of(Effect.Event.values()).filter(events).mapToInt(this::count).sum();
   }
 
   long now() {
