@@ -27,7 +27,7 @@ import java.util.Map;
  * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
  * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
  * <li><b>Near path.</b> If the executor has voted before the others, its own acceptance commits: {@link NearPath}.
- * <li><b>End.</b> All replicas get the outcome: {@link Delivery}.
+ * <li><b>End.</b> All replicas get the outcome: {@link OutcomeDelivery}.
  * </ol>
  *
  * <p>
@@ -66,7 +66,7 @@ final class CommitCoordination extends Coordination {
   private boolean isOverdue;
 
   /** Null until the batch is decided. */
-  private Delivery delivery;
+  private OutcomeDelivery delivery;
 
   /** @param refusals of the voters that have not taken the pieces */
   CommitCoordination(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, Executor executor,
@@ -119,8 +119,11 @@ final class CommitCoordination extends Coordination {
   private void prepareOthers(EventContext context) {
     near = votes.isYes(context.self()) ? NearPath.MARKED : NearPath.GIVEN_UP;
     lateAtMillis = NEVER;
+    votes.onDown(LOST, context::isLive);
     for (var voter : votes.awaited()) {
-      if (!voter.equals(context.self())) {
+      if (voter.equals(context.self())) {
+        context.estimates().onVote(voter, true);
+      } else {
         prepare(voter, context);
       }
     }
@@ -228,11 +231,15 @@ final class CommitCoordination extends Coordination {
    * same vote. So it is awaited until a recovery would begin.
    */
   private boolean isGivenUp(NodeId voter, boolean isLate, EventContext context) {
-    long tookMillis = tookMillis(context);
-    if (context.fitness(voter).keepsUp() && votes.conflicts.stream().allMatch(Conflict::differs)) {
-      return Math.max(tookMillis, context.silentMillis(voter)) > header.patienceMillis() / 2;
+    long silentMillis = context.silentMillis(voter);
+    if (context.estimates().votesLate(voter) && draft.failures() <= Executor.QUICK_FAILURES) {
+      // Its ledger may hang behind a lively link.
+      silentMillis = Math.max(silentMillis, context.estimates().sinceOrderedAnswerMillis(voter, context.now())
+          - Voters.farMillis(List.of(voter), context));
     }
-    return isLate || (context.isSlow(voter) && !Voters.isPrompt(voter, tookMillis, context));
+    return context.fitness(voter).keepsUp() && votes.conflicts.stream().allMatch(Conflict::differs)
+        ? Math.max(tookMillis(context), silentMillis) > header.patienceMillis() / 2
+        : isLate || silentMillis > tookMillis(context) + Voters.LAST_VOTE_MILLIS;
   }
 
   // ---- Ballot 0.
@@ -269,6 +276,7 @@ final class CommitCoordination extends Coordination {
   /** A proposal or its answer may be lost. So it is sent again before a recovery would begin. */
   private void askToAccept(boolean isAlone, EventContext context) {
     acceptsAlone = isAlone;
+    acceptances.onDown(LOST, context::isLive);
     var accept = new BatchStep.Accept(header, new Proposal(Proposal.EXECUTOR, proposed), header.keepMillis());
     for (var acceptor : isAlone ? List.of(context.self()) : acceptances.awaited()) {
       context.ask(this, acceptor, accept);
@@ -294,7 +302,7 @@ final class CommitCoordination extends Coordination {
 
   /** @param path by which the batch is decided */
   private void end(Verdict verdict, Effect.Event path, EventContext context) {
-    delivery = new Delivery(this, draft, header, votes, executor, begunMillis);
+    delivery = new OutcomeDelivery(this, draft, header, votes, executor, begunMillis);
     delivery.begin(verdict, context);
     if (verdict == Verdict.ABORTED) {
       context.announce(votes.cause());
@@ -352,7 +360,7 @@ final class CommitCoordination extends Coordination {
     isOverdue = true;
     context.wakeAfter(this, header.patienceMillis() / 2);
     if (near == NearPath.AWAITS_OWN_VOTE) {
-      prepareOthers(context);
+      goOn(true, context);
     } else if (asksMore) {
       propose(context);
     } else if (proposed != null) {

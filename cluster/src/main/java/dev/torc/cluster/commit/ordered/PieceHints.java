@@ -30,7 +30,7 @@ final class PieceHints extends Coordination {
     }
     for (var part : BatchCodec.readPiece(pieces.next().parts())) {
       if (part.isWritten()) {
-        Delivery.keeperOf(part.key(), owner, context)
+        OutcomeDelivery.keeperOf(part.key(), owner, context)
             .ifPresent(keeper -> context.ask(this, keeper, new HintStep.Keep(owner, part.key(), part.writes())));
       }
     }

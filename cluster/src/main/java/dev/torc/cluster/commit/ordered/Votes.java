@@ -67,6 +67,11 @@ final class Votes {
     }
   }
 
+  /** A node that has gone down before its question was sent gets none, and counts as having given this answer. */
+  void onDown(StoreAnswer lost, Predicate<NodeId> isLive) {
+    awaited.stream().filter(isLive.negate()).toList().forEach(node -> onAnswer(node, lost));
+  }
+
   /** The replica has merged the writes. */
   void onConfirmed(NodeId node) {
     confirmed.add(node);

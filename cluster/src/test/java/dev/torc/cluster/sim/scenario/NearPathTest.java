@@ -140,6 +140,13 @@ class NearPathTest {
   }
 
   @Test
+  void anExecutorWhoseVotesHangSoonAsksTheOthersAtOnce() {
+    wan.regions(20, 70, 80).hold(BatchStep.Prepare.class, A, A);
+    wan.client(wan.connect(A), 0, i -> "SET other " + i);
+    assertThat(hot(1_500).millis.getLast()).isEqualTo(70 + 20 + 2 * Wan.SYNC_MILLIS);
+  }
+
+  @Test
   void aLostProposalIsSentAgainBeforeARecovery() {
     wan.regions(2, 2, 2).hold(BatchStep.class, A, C);
     var lost = wan.hold(BatchStep.Accept.class, A, B);

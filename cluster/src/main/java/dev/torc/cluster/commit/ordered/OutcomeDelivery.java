@@ -25,7 +25,7 @@ import java.util.Optional;
  * gets the writes a second time. A replica that is no voter, or does not confirm the writes, gets hints. A request with
  * a level above a majority waits until so many replicas have merged the writes.
  */
-final class Delivery {
+final class OutcomeDelivery {
   private final Coordination operation;
   private final Draft draft;
   private final BatchHeader header;
@@ -41,7 +41,8 @@ final class Delivery {
   private long hintsAtMillis = Long.MIN_VALUE;
 
   /** @param operation has asked for the votes at {@code begunMillis}, and passes on all later events */
-  Delivery(Coordination operation, Draft draft, BatchHeader header, Votes votes, Executor executor, long begunMillis) {
+  OutcomeDelivery(Coordination operation, Draft draft, BatchHeader header, Votes votes, Executor executor,
+      long begunMillis) {
     this.operation = operation;
     this.draft = draft;
     this.header = header;
@@ -146,9 +147,13 @@ final class Delivery {
     }
   }
 
-  /** A difference needs no repair if the writes of an earlier batch have followed this one. */
+  /**
+   * A difference needs no repair if the writes of an earlier batch have followed this one. A voter that is often late
+   * is left to its hints, because a repair loads the others.
+   */
   private void onRefusal(NodeId replica, StoreAnswer answer, EventContext context) {
-    if (answer instanceof BatchAnswer.Conflicting && !executor.voters.hasLackedWrites(replica, begunMillis)) {
+    if (answer instanceof BatchAnswer.Conflicting && !context.estimates().votesLate(replica)
+        && !executor.voters.hasLackedWrites(replica, begunMillis)) {
       var late = new Votes(List.of());
       late.onAsked(replica);
       late.onAnswer(replica, answer);
