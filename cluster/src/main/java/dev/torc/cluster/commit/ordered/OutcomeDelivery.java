@@ -21,7 +21,7 @@ import java.util.Optional;
  * Brings the outcome of a batch to its replicas, and the writes to those that lack them.
  *
  * <p>
- * A voter that has voted yes, or whose vote is still under way, gets only the outcome. After its refusal or silence it
+ * A voter that has voted yes, or whose vote has not arrived yet, gets only the outcome. After its refusal or silence it
  * gets the writes a second time. A replica that is no voter, or does not confirm the writes, gets hints. A request with
  * a level above a majority waits until so many replicas have merged the writes.
  */
@@ -117,7 +117,8 @@ final class OutcomeDelivery {
   }
 
   private long waitMillis(long beyondRoundTrip, NodeId replica, EventContext context) {
-    return beyondRoundTrip + context.estimates().roundTripMillis(replica) + ByteTime.millis(draft.bytes);
+    return beyondRoundTrip + context.estimates().roundTripMillis(replica)
+        + Math.max(ByteTime.millis(draft.bytes), context.estimates().transferMillis(replica, begunMillis));
   }
 
   private long silentAtMillis(EventContext context) {

@@ -82,7 +82,7 @@ final class Voters {
 
   /**
    * Whether the voter has got writes after their outcome since this time. The next batch of their keys may have passed
-   * them, and is refused too. That would go on for ever, unless the writes come with the outcomes for a while.
+   * them, and is refused too. So the writes come with the outcomes for a while, which ends that series.
    */
   boolean hasLackedWrites(NodeId voter, long sinceMillis) {
     return lackedWritesMillis.getOrDefault(voter, Long.MIN_VALUE) >= sinceMillis;

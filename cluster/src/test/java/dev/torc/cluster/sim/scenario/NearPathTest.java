@@ -191,6 +191,19 @@ class NearPathTest {
     assertThat(asked).as("one round").hasSize(2);
   }
 
+  @Test
+  void theDeathOfAVoterStartsNoRecoveryWhileTheExecutorMayStillDecide() {
+    wan.regions(400, 400, 400);
+    var asked = wan.watch((node, effect) -> asksToRecover(effect));
+    var sent = wan.sendAlone(A, "INCR k");
+    wan.pass(100);
+    wan.cluster.node(C).stop(false);
+    wan.cluster.links().drop(C);
+    assertThat(sent.reply()).isEqualTo(":1");
+    wan.pass(400);
+    assertThat(asked).isEmpty();
+  }
+
   private static boolean asksToRecover(Effect effect) {
     return effect instanceof Effect.Send && SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Recover;
   }
