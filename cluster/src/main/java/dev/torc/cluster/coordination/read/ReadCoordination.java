@@ -22,12 +22,9 @@ import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -80,6 +77,7 @@ public final class ReadCoordination extends Coordination {
   private final int majority;
   private final long startedAt;
   private final ReadSources sources;
+  private final CollectionRead collection;
   /** How many nodes of {@link #order} have been asked. */
   private int asked;
   private Fallbacks fallbacks;
@@ -99,11 +97,6 @@ public final class ReadCoordination extends Coordination {
 
   /** The limit that a replica has named in its refusal; null if there was none. */
   private String limit;
-  /** The deletion of the whole key that was known before this read began; null if none was. */
-  private VersionVector knownDeletion;
-  /** Whether all elements have been read and repaired before. */
-  private boolean isAfterWhole;
-
   /** @param replicas all replicas of the key */
   public ReadCoordination(Request.Read read, PreferenceList replicas, ReplyTarget target, EventContext context) {
     super(target, read.terms().timeoutMillis());
@@ -116,6 +109,7 @@ public final class ReadCoordination extends Coordination {
     this.answers = Quorum.of(read.level(), order.nodes(),
         read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
     this.sources = new ReadSources(order.nodes());
+    this.collection = new CollectionRead(read.selected(), sources);
     this.needsLocks = ReplicaOrder.needsMajority(read.level(), replicas, context);
   }
 
@@ -123,7 +117,7 @@ public final class ReadCoordination extends Coordination {
   static ReadCoordination afterWhole(Request.Read read, ReplyTarget target, EventContext context) {
     var owners = context.ring().preferenceList(read.key().slot(), read.terms().replicas());
     var again = new ReadCoordination(read, owners, target, context);
-    again.isAfterWhole = true;
+    again.collection.isAfterWhole = true;
     return again;
   }
 
@@ -308,7 +302,7 @@ public final class ReadCoordination extends Coordination {
       onUnfinished(place, context);
       return;
     }
-    var record = sources.take(place, answer.content(), readsElements());
+    var record = sources.take(place, answer.content(), collection.readsElements());
     if (record != null) {
       onRecord(place, record.merge(sources.sharePages()), context);
     } else if (answer instanceof StoreAnswer.Merged && upToDate != null) {
@@ -576,7 +570,7 @@ public final class ReadCoordination extends Coordination {
     }
     boolean mustRepair = upToDate.verdict() != Verdict.REACHED
         && (answers.required() > 1 || read.bound().holder().isPresent());
-    if (mustRepair && repairHidesElements()) {
+    if (mustRepair && collection.repairHidesElements(merged)) {
       context.end(this);
       context.open(new WholeFirstCoordination(sameRead(context), merged.collectionType().orElseThrow(), target()));
     } else if (mustRepair) {
@@ -584,19 +578,6 @@ public final class ReadCoordination extends Coordination {
     } else {
       conclude(context);
     }
-  }
-
-  /**
-   * Whether a repair would hide elements at a replica that lacks those which have replaced them. If the only replica
-   * with the new elements then failed, the key would have neither.
-   */
-  private boolean repairHidesElements() {
-    if (isAfterWhole || !(read.selected() instanceof Selected.Ids) || merged.collectionType().isEmpty()) {
-      return false;
-    }
-    var deleted = merged.deleted(Source.BEGINNING);
-    return !deleted.equals(VersionVector.EMPTY)
-        && sources.replicasWhere(source -> source.hasAnswered() && !deleted.equals(source.deleted)) != 0;
   }
 
   private void repairBeforeAnswer(EventContext context) {
@@ -631,7 +612,7 @@ public final class ReadCoordination extends Coordination {
     context.end(this);
     var again = new ReadCoordination(sameRead(context), owners(context), target(), context);
     again.sources.onKnown(merged.version());
-    again.knownDeletion = knownDeletion;
+    again.collection.knownDeletion = collection.knownDeletion;
     context.open(again);
   }
 
@@ -678,8 +659,8 @@ public final class ReadCoordination extends Coordination {
   // Step 4: answer.
 
   private void conclude(EventContext context) {
-    if (wasReplacedMeanwhile()) {
-      knownDeletion = merged.deleted(Source.BEGINNING);
+    if (collection.wasReplacedMeanwhile(merged)) {
+      collection.knownDeletion = merged.deleted(Source.BEGINNING);
       beginAgain(context);
       return;
     }
@@ -691,38 +672,13 @@ public final class ReadCoordination extends Coordination {
     int holders = sources.fallbacks() == 0
         ? answers.successes()
         : replicasAmong(answers) == 0 ? 0 : replicasAmong(upToDate);
-    context.reply(this, new Outcome.Found(shown, holders, staleMillis(context), lastPlace, surveys()));
+    context.reply(this,
+        new Outcome.Found(shown, holders, staleMillis(context), lastPlace, collection.surveys(answers, merged)));
     if (upToDate.nodes() < Long.bitCount(sources.where(Source::hasAnswered))) {
       context.announce(Event.REPAIRED_BEHIND);
       repairAllBehind(context);
     }
     endWhenQuiet(context);
-  }
-
-  private boolean readsElements() {
-    return read.selected() instanceof Selected.Page
-        || read.selected() instanceof Selected.Ids some && !some.ids().isEmpty();
-  }
-
-  /**
-   * Whether the collection was replaced between two of the answers. The earlier one may lack the new elements, and the
-   * later one may come from a replica that lacks them, too. By now R replicas know the deletion of the old elements. A
-   * read that began after that deletion was known does not begin again for it: a replica that refuses repairs, such as
-   * one with a full disk, would otherwise keep every read from its answer.
-   */
-  private boolean wasReplacedMeanwhile() {
-    if (!readsElements()) {
-      return false;
-    }
-    var deleted = merged.deleted(Source.BEGINNING);
-    return !deleted.equals(knownDeletion) && sources.knowOtherThan(deleted);
-  }
-
-  /** The next owners of a moving slot may lack elements, so they are not asked. */
-  private List<Survey> surveys() {
-    return read.selected() instanceof Selected.Range
-        ? sources.surveys(place -> answers.hasSucceeded(place) && !answers.isOnlyNext(place), merged)
-        : List.of();
   }
 
   /**

@@ -2,12 +2,10 @@ package dev.torc.cluster.coordination.read;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /** The nodes that one read may ask: its replicas, then the fallbacks. A node's index is its place in a quorum. */
@@ -103,32 +101,9 @@ final class ReadSources {
     return replicasWhere(source -> source.answeredAfter >= last);
   }
 
-  /**
-   * What these replicas say of the elements that the read leaves out. Empty if a deletion of the whole key was not the
-   * same at all of them. It is by now.
-   */
-  List<Survey> surveys(IntPredicate counts, StoredRecord merged) {
-    var surveys = new ArrayList<Survey>();
-    for (int i = 0; i < replicas; i++) {
-      var source = all.get(i);
-      if (counts.test(i) && source.others != null) {
-        if (!source.deleted.equals(merged.deleted(Source.BEGINNING))) {
-          return List.of();
-        }
-        surveys.add(source.others);
-      }
-    }
-    return surveys;
-  }
-
   /** Where the shortest page ends. */
   int lastPlace() {
     return all.stream().filter(Source::hasAnswered).mapToInt(it -> it.lastPlace).min().orElseThrow();
-  }
-
-  /** Whether a source has told of another deletion of the whole key. */
-  boolean knowOtherThan(VersionVector deleted) {
-    return where(source -> source.deleted != null && !source.deleted.equals(deleted)) != 0;
   }
 
   /**
