@@ -331,7 +331,6 @@ public final class Coordinator {
       }
       case PeerMessage.Forwarded done -> {
         if (open.answered(done.id(), 0, event.now) instanceof Call.OfOperation call) {
-          executor.routes().onAnswer(call.replica());
           estimates().onOrderedAnswer(call.replica(), event.now);
           if (done.outcome() instanceof Outcome.Executed executed) {
             call.operation().spend(executed.spent());
@@ -452,7 +451,6 @@ public final class Coordinator {
       case Call.OfOperation call when answer instanceof StoreAnswer.Moved moved -> onMoved(call, moved.epoch(), event);
       case Call.OfOperation call -> {
         if (call.step() instanceof BatchStep) {
-          executor.routes().onAnswer(call.replica());
           estimates().onOrderedAnswer(call.replica(), event.now);
         }
         boolean isOfDisk = answer instanceof StoreAnswer.Failed failed && failed.isOfDisk();

@@ -8,6 +8,7 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
@@ -36,7 +37,7 @@ final class Retries {
   private final Map<Key, Repair> repairs = new LinkedHashMap<>();
   private StaleCopies behind = StaleCopies.NONE;
 
-  private record Repair(long begunMillis, Set<Execution> waiting) {}
+  private record Repair(long begunMillis, List<NodeId> replicas, Set<Execution> waiting) {}
 
   Retries(Executor executor, CopyCache cache, RandomGenerator random) {
     this.executor = executor;
@@ -62,11 +63,9 @@ final class Retries {
   private void repair(Votes votes, boolean withUnfit, EventContext context) {
     for (var conflict : votes.conflicts) {
       if (conflict.differs() && !repairs.containsKey(conflict.key()) && repairs.size() < MOST_REPAIRS) {
-        repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), new LinkedHashSet<>()));
-        var place = executor.place(conflict.key(), context);
-        context.open(new RepairCoordination(conflict.key(),
-            RepairCoordination.participants(place, withUnfit, context),
-            context.config().maxTimeoutMillis(), (equal, later) -> onRepaired(conflict.key())));
+        var replicas = RepairCoordination.participants(executor.place(conflict.key(), context), withUnfit, context);
+        repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), replicas, new LinkedHashSet<>()));
+        context.open(new RepairCoordination(conflict.key(), replicas, context.config().maxTimeoutMillis(), (equal, later) -> onRepaired(conflict.key())));
       }
     }
   }
@@ -173,7 +172,7 @@ final class Retries {
         && tookMillis > context.config().timeoutMillis() / 4;
     repair.waiting.add(execution);
     if (!execution.awaitsRepair || !execution.mayTakeLonger()) {
-      context.wakeAfter(execution, execution.failures == 1 ? 0 : context.config().speculateAfterMillis());
+      context.wakeAfter(execution, execution.failures == 1 ? 0 : execution.hedgeMillis(repair.replicas, 0, context));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
@@ -13,10 +14,8 @@ import dev.torc.cluster.time.Moment;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
@@ -38,11 +37,6 @@ public final class Routes {
   private static final int MOST_NOTES = 16_384;
   private static final long NOTE_MILLIS = 60_000;
 
-  /** A node that is not asked cannot answer. So it is tried again after this time. */
-  private static final long SILENCE_KEPT_MILLIS = 10_000;
-
-  /** Replicas whose round trips differ by less are equally near. */
-  private static final long SAME_DISTANCE_MICROS = 5_000;
   /** What a request adds to the pressure if it must queue, and what an aborted batch adds. Others take 1 away. */
   private static final int QUEUED_PRESSURE = 2;
   private static final int CONFLICT_PRESSURE = 4;
@@ -52,9 +46,6 @@ public final class Routes {
   private record Note(int anchor, long untilMillis) {}
 
   private final SequencedMap<Key, Note> notes = new LinkedHashMap<>();
-
-  /** Since when a node owes an answer and has sent none. */
-  private final Map<NodeId, Long> silentSince = new TreeMap<>();
 
   private final long[] arrived = new long[Fitness.ALL_QUARTERS];
   private int pressure;
@@ -112,12 +103,13 @@ public final class Routes {
   private static boolean isBetter(NodeId node, NodeId other, int anchor, EventContext context) {
     var fitness = context.fitness(node);
     var others = context.fitness(other);
-    long nearerMicros = context.estimates().distanceMicros(other) - context.estimates().distanceMicros(node);
+    
     if (fitness.unfitness() != others.unfitness()) {
       return fitness.unfitness() < others.unfitness();
     }
-    if (Math.abs(nearerMicros) >= SAME_DISTANCE_MICROS) {
-      return nearerMicros > 0;
+    boolean isNearer = ReplicaOrder.isNearer(node, other, context);
+    if (isNearer || ReplicaOrder.isNearer(other, node, context)) {
+      return isNearer;
     }
     return fitness.executes(anchor) == others.executes(anchor) ? node.equals(context.self()) : fitness.executes(anchor);
   }
@@ -262,25 +254,5 @@ public final class Routes {
     while (notes.size() > MOST_NOTES || notes.firstEntry().getValue().untilMillis <= now.steadyMillis()) {
       notes.pollFirstEntry();
     }
-  }
-
-  void onLate(NodeId node, long askedMillis) {
-    silentSince.merge(node, askedMillis, Math::min);
-  }
-
-  public void onAnswer(NodeId node) {
-    if (!silentSince.isEmpty()) {
-      silentSince.remove(node);
-    }
-  }
-
-  /** For how long the node has been late; 0 if it is not. */
-  long silentMillis(NodeId node, Moment now) {
-    var since = silentSince.isEmpty() ? null : silentSince.get(node);
-    if (since != null && now.steadyMillis() - since > SILENCE_KEPT_MILLIS) {
-      silentSince.remove(node);
-      return 0;
-    }
-    return since == null ? 0 : Math.max(1, now.steadyMillis() - since);
   }
 }

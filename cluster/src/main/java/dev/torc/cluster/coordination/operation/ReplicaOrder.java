@@ -78,7 +78,8 @@ public record ReplicaOrder(List<NodeId> nodes, int live) {
     return context.isBehind(node) ? Group.BEHIND : node.equals(context.self()) ? Group.SELF : Group.READY;
   }
 
-  private static boolean isNearer(NodeId node, NodeId other, EventContext context) {
+  /** False if both are at about the same distance. */
+  public static boolean isNearer(NodeId node, NodeId other, EventContext context) {
     long micros = context.estimates().distanceMicros(node);
     return micros + micros / EQUAL_PART + EQUAL_MICROS < context.estimates().distanceMicros(other);
   }
