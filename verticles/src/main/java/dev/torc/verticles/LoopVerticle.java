@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
@@ -125,10 +126,12 @@ final class LoopVerticle extends VerticleBase {
         address -> node.clients().isProtected() && !Loopback.has(address));
     peerServer.onClaim(listener::onClaim);
     peerServer.refuseLinksWhile(node.engine()::isInDoubt);
-    commands = new CommandRunner(vertx, node, shell, interpreter, listener::onShutdown);
+    var admission = new Admission(turn, config.request().maxInFlight(), config.request().timeoutMillis(),
+        shell::farthestMillis);
+    commands = new CommandRunner(vertx, node, shell, admission, interpreter, listener::onShutdown);
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
-        shell.turn(), node.memory());
+        admission, turn, node.memory());
     witnesses = new PeerWitnesses(node, links);
     commands.receipts().connect(witnesses);
     clients.follow(links::seemsCutOff, witnesses::areNeeded, () -> ring.members().size() > 1);
@@ -284,7 +287,7 @@ final class LoopVerticle extends VerticleBase {
     var limits = new CoordinatorConfig(config.request().timeoutMillis(),
         Math.max(1, config.request().speculateAfterMillis()),
         VERSION_ONLY_ABOVE_BYTES,
-        config.request().maxInFlight(), config.maxClockSkewMillis(),
+        Math.max(config.request().maxInFlight(), Admission.MIN_HELD), config.maxClockSkewMillis(),
         new SiblingLimits(config.siblings().warn(), config.siblings().max(), config.siblings().maxBytes()),
         config.hint().afterMillis(), config.request().maxTimeoutMillis());
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());

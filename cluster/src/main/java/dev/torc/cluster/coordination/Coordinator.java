@@ -51,6 +51,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -98,6 +99,7 @@ public final class Coordinator {
   IntPredicate isCatchingUp = slot -> false;
   /** Null unless the times of requests are reported. */
   ObjLongConsumer<Spent> times;
+  LongConsumer waits = request -> {};
 
   /**
    * @param clock the highest HLC that this coordinator has seen; the store has its own clock for dots
@@ -202,6 +204,11 @@ public final class Coordinator {
     times = listener;
   }
 
+  /** @param listener gets the number of a client's request that begins to wait for a lock or a long script */
+  public void reportWaits(LongConsumer listener) {
+    waits = listener;
+  }
+
   /** @param bytes of stored data that the open operations may hold together */
   public void limitValues(long bytes) {
     values.limitTo(bytes);
@@ -210,6 +217,11 @@ public final class Coordinator {
   /** The links of this event loop report their bytes and round trips to it. */
   public PeerEstimates estimates() {
     return open.estimates();
+  }
+
+  /** The round trip to the farthest peer that is up. */
+  public long farthestMillis() {
+    return estimates().farthestMillis(List.copyOf(live));
   }
 
   /** For the settings of this event loop's executor. */
@@ -289,10 +301,15 @@ public final class Coordinator {
     }
   }
 
-  private boolean isFull() { return open() >= config.maxOpen(); }
+  /** The admission keeps clients below this bound on memory. The second half is for peers, and for slow replicas. */
+  private long maxOperations() {
+    return 2L * config.maxOpen();
+  }
+
+  private boolean isFull() { return open() >= maxOperations(); }
 
   private Outcome full() {
-    return new Outcome.Refused(Reason.BUSY, "more than " + config.maxOpen() + " requests are waiting");
+    return new Outcome.Refused(Reason.BUSY, "more than " + maxOperations() + " requests are waiting");
   }
 
   private static Outcome clockIsOff() {
@@ -335,6 +352,7 @@ public final class Coordinator {
           if (done.outcome() instanceof Outcome.Executed executed) {
             call.operation().spend(executed.spent());
           }
+          event.noteLongWait(call.operation(), done.outcome());
           call.operation().onForwarded(done.outcome(), event);
         }
       }
@@ -492,10 +510,11 @@ public final class Coordinator {
     } else {
       open.onLocked(call, AnswerSizes.sent(locked), event.now);
       call.operation().onLocked(call.replica());
+      event.onWait(call.operation());
       var wait = new LockWait(call, locked, patienceMillis, event,
           (answer, later) -> onAnswer(call.id(), answer, (CoordinatorEvent) later));
       // A request may wait at each of its replicas, so the waits have a limit of their own.
-      if (open() - config.maxOpen() < config.maxOpen() / 2) {
+      if (open() - maxOperations() < config.maxOpen() / 2) {
         event.open(wait);
       } else {
         wait.onTimeout(event);

@@ -223,8 +223,28 @@ final class CoordinatorEvent implements EventContext {
       }
       case ReplyTarget.Part part -> {
         if (coordinator.open.isOpen(part.whole())) {
+          noteLongWait(part.whole(), outcome);
           part.whole().onPart(part.number(), outcome, this);
         }
+      }
+    }
+  }
+
+  /** @param outcome of an executor, for the operation */
+  void noteLongWait(Coordination operation, Outcome outcome) {
+    if (Outcome.LacksTime.FOR_SCRIPT.equals(outcome)) {
+      onWait(operation);
+    }
+  }
+
+  /** After its reply, the number of a request may belong to another one. */
+  void onWait(Coordination operation) {
+    switch (operation.isAwaited() ? operation.target() : null) {
+      case ReplyTarget.Client client -> coordinator.waits.accept(client.request());
+      case ReplyTarget.Reader reader -> coordinator.waits.accept(reader.request());
+      case ReplyTarget.Writer writer -> coordinator.waits.accept(writer.request());
+      case ReplyTarget.Part part when coordinator.open.isOpen(part.whole()) -> onWait(part.whole());
+      case null, default -> {
       }
     }
   }

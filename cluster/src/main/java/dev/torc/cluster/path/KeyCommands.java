@@ -2,6 +2,7 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.Lines;
@@ -46,10 +47,11 @@ public final class KeyCommands {
   private final boolean crossSlot;
 
   /** @param crossSlot whether the keys of one command may lie in several slots */
-  public KeyCommands(KeyRequests requests, BlockedClients.Shared blocked, CommandLimits limits, boolean crossSlot) {
+  public KeyCommands(KeyRequests requests, BlockedClients.Shared blocked, Admission admission, CommandLimits limits,
+      boolean crossSlot) {
     this.requests = requests;
     this.paths = new Paths(requests);
-    this.lines = new Lines(requests, blocked);
+    this.lines = new Lines(requests, blocked, admission);
     this.plain = new PlainCommands(requests);
     this.merged = new MergedCommands(requests, limits);
     this.large = new LargeCommands(requests, merged);

@@ -5,6 +5,7 @@ import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.KeyspaceCommands;
 import dev.torc.cluster.path.KvCommands;
 import dev.torc.cluster.path.Paths;
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -82,14 +83,16 @@ public final class CommandRunner implements CommandHandler {
    *
    * @param stop stops the node in order
    */
-  public CommandRunner(Vertx vertx, NodeState node, CoordinatorShell shell, NodeInterpreter interpreter,
+  public CommandRunner(Vertx vertx, NodeState node, CoordinatorShell shell, Admission admission,
+      NodeInterpreter interpreter,
       Runnable stop) {
     var config = node.config();
     this.context = vertx.getOrCreateContext();
     this.data = config.data();
     this.invalidations = node.notifications().invalidations();
     var requests = node.requests(shell);
-    this.keys = new KeyCommands(requests, node.clients().blocked(), node.commandLimits(), config.cluster().crossSlot());
+    this.keys = new KeyCommands(requests, node.clients().blocked(), admission, node.commandLimits(),
+        config.cluster().crossSlot());
     this.view = node::view;
     this.waits = new WaitCommands(shell, requests.requirements(), config.engine().fsync() == WriteSync.ALWAYS);
     this.ring = new RingReplies(node::view, node::wallMillis);

@@ -8,7 +8,7 @@ import dev.torc.verticles.config.file.Settings;
  * @param timeoutMillis the time after which it is answered with an error
  * @param maxTimeoutMillis the longest timeout that a request may ask for; other time limits are longer than this
  * @param speculateAfterMillis the time after which a read asks one more replica
- * @param maxInFlight requests in progress for each event loop; above this, they are answered with -BUSY
+ * @param maxInFlight requests in progress for each event loop; further ones wait
  * @param scriptMillis the time after which a script is stopped
  */
 public record RequestSettings(long timeoutMillis, long maxTimeoutMillis, long speculateAfterMillis, int maxInFlight,

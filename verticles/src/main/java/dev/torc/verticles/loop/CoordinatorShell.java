@@ -68,6 +68,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     this.coordinator = coordinator;
     this.isAwaited = coordinator::isAwaited;
     coordinator.reportTimes(waiting::onSpent);
+    coordinator.reportWaits(waiting::onWait);
     this.turn = turn;
     this.clock = turn.clock();
     this.requested = clock.now();
@@ -191,6 +192,10 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   @Override
   public void announce(Effect.Event event) {
     announce.accept(event);
+  }
+
+  public long farthestMillis() {
+    return coordinator.farthestMillis();
   }
 
   public boolean isLive(NodeId node) {

@@ -67,6 +67,13 @@ final class OpenRequests {
     }
   }
 
+  void onWait(long place) {
+    var waiter = waiters.get((int) place);
+    if (waiter != null) {
+      waiter.scope.onWait();
+    }
+  }
+
   List<Waiter> all() {
     return waiters.stream().filter(Objects::nonNull).toList();
   }

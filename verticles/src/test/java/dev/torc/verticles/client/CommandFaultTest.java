@@ -2,6 +2,7 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.resp.RespValue;
@@ -38,7 +39,8 @@ class CommandFaultTest {
     var listening = Promise.<Object>promise();
     var loop = vertx.getOrCreateContext();
     loop.runOnContext(nothing -> new ClientLoop(vertx, config, state.clients(), state.view().users(),
-        (command, connection, by, reply) -> run(command, by, reply, loop), state.meters(), new LoopTurn(loop),
+        (command, connection, by, reply) -> run(command, by, reply, loop), state.meters(),
+        new Admission(new LoopTurn(loop), 1_000, 2_000, () -> 0), new LoopTurn(loop),
         state.memory()).listen().onSuccess(listening::complete).onFailure(listening::fail));
     OneNode.await(listening.future());
     port = config.client().port();

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Map;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,10 +130,16 @@ class ConnectionLimitsTest {
   }
 
   @Test
-  void aPipelineOfCommandsWithManyKeysNeverExceedsTheLimitOfRequests() {
-    try (var node = OneNode.start(directory, Map.of("request.max-in-flight", "2000")); var client = node.connect()) {
+  void commandsBeyondTheLimitOfRequestsWaitAndKeepTheirOrder() {
+    try (var node = OneNode.start(directory, Map.of("request.max-in-flight", "3")); var client = node.connect()) {
       var commands = Collections.nCopies(200, "MGET" + " k".repeat(100)).toArray(String[]::new);
       assertThat(client.askAll(commands)).allMatch(reply -> reply.startsWith("[nil, "));
+
+      var mixed = IntStream.range(0, 100).mapToObj(i -> Stream.of("SET s a", "SET s b", "SET t " + "v".repeat(20_000),
+          "SET s " + i, "GET s", "INCR n", "GET n")).flatMap(it -> it).toArray(String[]::new);
+      assertThat(client.askAll(mixed)).isEqualTo(IntStream.range(0, 100)
+          .mapToObj(i -> Stream.of("+OK", "+OK", "+OK", "+OK", "'" + i + "'", ":" + (i + 1), "'" + (i + 1) + "'"))
+          .flatMap(it -> it).toList());
     }
   }
 

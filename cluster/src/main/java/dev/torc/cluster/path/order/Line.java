@@ -43,6 +43,8 @@ public final class Line extends CommandScope {
   private static final int MOST_COMMANDS = 128;
   private static final long MOST_BYTES = 1 << 20;
   private static final int MOST_VOTERS = 16;
+  /** For the admission, so many commands that share a request cost as much as one that is alone. */
+  private static final int COMMANDS_OF_A_REQUEST = 8;
   /** A reply waits no longer for blocked clients, because one that reads no replies does not try. */
   private static final long MOST_SERVING_NANOS = 1_000_000_000;
 
@@ -55,6 +57,8 @@ public final class Line extends CommandScope {
   private final Deque<Place> places = new ArrayDeque<>(2);
   private final Action schedule = this::schedule;
   private final Action send = () -> runNow(this::send);
+  /** Null unless a request is in flight. */
+  private Admission.Ticket ticket;
   private boolean isScheduled;
   /** Whether the executor of the last request has lacked the text of a script. */
   private boolean sendsTexts;
@@ -179,13 +183,32 @@ public final class Line extends CommandScope {
     }
 
     if (places.isEmpty()) {
-      sender.admission.release(schedule, false);
       sender.onEmpty.accept(connection, this);
     } else if (connection.isOutputFull() || connection.isHeld()) {
       connection.afterOutput(schedule);
-    } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())
-        && sender.admission.admits(schedule)) {
-      send(next());
+    } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())) {
+      sendIfAdmitted(next());
+    }
+  }
+
+  private void sendIfAdmitted(List<Place> next) {
+    long bytes = 0;
+    boolean hasScript = false;
+    for (var place : next) {
+      bytes += place.work.bytes();
+      hasScript |= place.work.usesAnyKey();
+    }
+    ticket = sender.admission.admit(hasScript ? Admission.Kind.SCRIPT : Admission.Kind.ORDERED,
+        Math.ceilDiv(next.size(), COMMANDS_OF_A_REQUEST), bytes, send);
+    if (ticket != null) {
+      send(next);
+    }
+  }
+
+  private void endTicket() {
+    if (ticket != null) {
+      ticket.end();
+      ticket = null;
     }
   }
 
@@ -273,7 +296,7 @@ public final class Line extends CommandScope {
   // ---- outcomes
 
   private void onOutcome(List<Place> sent, Outcome outcome) {
-    sender.admission.release(schedule, outcome instanceof Outcome.Executed);
+    endTicket();
     if (outcome instanceof Outcome.Executed executed) {
 
       onResults(sent, ProgramResult.decode(executed.reply()));
@@ -385,9 +408,17 @@ public final class Line extends CommandScope {
     }
   }
 
+  @Override
+  public void onWait() {
+    if (ticket != null) {
+      ticket.onWait();
+    }
+  }
+
   /** The exception may concern any command of the line, so all of them end. */
   @Override
   public void onFault(Throwable fault) {
+    endTicket();
     List.copyOf(places).forEach(place -> place.onFault(fault));
   }
 }

@@ -13,8 +13,8 @@ public final class Lines {
   private final Map<Caller, Line> lines = new LinkedHashMap<>();
   private final Line.Sender sender;
 
-  public Lines(KeyRequests requests, BlockedClients.Shared blocked) {
-    this.sender = new Line.Sender(requests, requests.loop(), blocked, new Admission(requests.loop()), lines::remove);
+  public Lines(KeyRequests requests, BlockedClients.Shared blocked, Admission admission) {
+    this.sender = new Line.Sender(requests, requests.loop(), blocked, admission, lines::remove);
   }
 
   boolean isIdle(Caller connection) {
@@ -28,6 +28,7 @@ public final class Lines {
    */
   public void enter(Caller connection, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<Line.Place> first) {
+    sender.loop().scopes().scope().onWait();
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
     var line = by.requestId().isPresent()
         ? new Line(connection, sender, true)

@@ -42,6 +42,9 @@ public abstract class CommandScope {
   /** A request that has waited behind others of the connection leaves now. */
   public void onSent() {}
 
+  /** The command waits for a lock, or for its line. So it leaves its room in the admission to others. */
+  public void onWait() {}
+
   /** A request is about to end. */
   public void onSpent(Spent spent) {}
 

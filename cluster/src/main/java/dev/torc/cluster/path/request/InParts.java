@@ -14,7 +14,7 @@ import java.util.function.ObjIntConsumer;
  */
 public final class InParts {
   private static final int MOST_READS = 256;
-  private static final int MOST_WRITES = 1_024;
+  public static final int MAX_WRITES = 1_024;
 
   private final List<? extends Request> requests;
   private final BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender;
@@ -57,7 +57,7 @@ public final class InParts {
 
   private int endOfPart(int from) {
     if (!(requests.get(from) instanceof Request.Read)) {
-      return Math.min(requests.size(), from + MOST_WRITES);
+      return Math.min(requests.size(), from + MAX_WRITES);
     }
     long bytes = 0;
     int to = from;

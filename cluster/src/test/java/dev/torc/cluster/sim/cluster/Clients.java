@@ -2,12 +2,15 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.sim.kernel.Invariant;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.LongStream;
 
 /** Open commands and requests, each with the node that received it, and their outcomes. */
 public final class Clients {
@@ -20,6 +23,8 @@ public final class Clients {
   private final ClientOracle oracle;
   private final TreeMap<Long, Operation> open = new TreeMap<>();
   private final TreeMap<Long, OpenCommand> commands = new TreeMap<>();
+  /** The commands of open requests. */
+  private final TreeMap<Long, CommandScope> scopes = new TreeMap<>();
   private long lastCommand;
   private long connections;
   private long requests;
@@ -115,7 +120,17 @@ public final class Clients {
     return operation;
   }
 
+  /** The next requests belong to this command. */
+  void beginIn(CommandScope scope, int count) {
+    LongStream.range(requests, requests + count).forEach(request -> scopes.put(request, scope));
+  }
+
+  void onWait(long request) {
+    Optional.ofNullable(scopes.get(request)).ifPresent(CommandScope::onWait);
+  }
+
   void onReply(long request, Outcome outcome) {
+    scopes.remove(request);
     if (request == NO_CLIENT) {
       return;
     }

@@ -1,10 +1,12 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.path.CommandPath;
+import dev.torc.cluster.path.Entrance;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.KeyspaceCommands;
 import dev.torc.cluster.path.KvCommands;
 import dev.torc.cluster.path.ReplicaCountGuard;
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.PopReceipts;
@@ -66,6 +68,7 @@ public final class SimConnection implements Caller {
   private final KeyCommands keys;
   private final KvCommands kv;
   private final KeyOrder order = new KeyOrder();
+  private final Entrance entrance;
   private final SimWaiters waiters;
   private ConnectionTerms terms;
   private boolean hasHungUp;
@@ -80,7 +83,8 @@ public final class SimConnection implements Caller {
     this.ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring,
         cluster.config().reaping().graceMillis(),
         waiters);
-    this.keys = new KeyCommands(ofKeys, waiters, SimPrograms.LIMITS, true);
+    this.keys = new KeyCommands(ofKeys, waiters, node.admissionOf(line), SimPrograms.LIMITS, true);
+    this.entrance = new Entrance(node.admissionOf(line), () -> {});
     this.kv = new KvCommands(ofKeys);
     this.terms = ConnectionTerms.fresh(line).withIdentity(Identity.first(UserTable.OPEN));
   }
@@ -188,6 +192,7 @@ public final class SimConnection implements Caller {
     private final Consumer<SimReply> reply;
     private CommandPath path;
     private KeyOrder.Claim claim;
+    private Optional<Admission.Ticket> ticket = Optional.empty();
 
     private Running(String text, Program.Work program, Command command, ConnectionTerms by,
         Consumer<ProgramResult> onResult, Consumer<SimReply> reply) {
@@ -218,6 +223,24 @@ public final class SimConnection implements Caller {
 
     @Override
     public void start(boolean asOrdered) {
+      path = asOrdered ? path.inRun() : path;
+      if (!Entrance.concerns(command, path)) {
+        begin();
+        return;
+      }
+      long bytes = program instanceof Program.Words it ? it.words().stream().mapToLong(Bytes::size).sum() : 0;
+      entrance.enter(command.keys().size(), bytes, room -> {
+        ticket = Optional.of(room);
+        begin();
+      });
+    }
+
+    @Override
+    public void onWait() {
+      ticket.ifPresent(Admission.Ticket::onWait);
+    }
+
+    private void begin() {
       resume(() -> {
         if (command instanceof KvCommand.Get it) {
           kv.get(it, by, this::answer);
@@ -236,8 +259,7 @@ public final class SimConnection implements Caller {
         } else if (command instanceof StrongCommand.KvCas it) {
           kv.swap(it, by, this::answer);
         } else if (program instanceof Program.Words it) {
-          keys.run(new CommandCall(it.words(), command, SimConnection.this, by, this::answer),
-              asOrdered ? path.inRun() : path);
+          keys.run(new CommandCall(it.words(), command, SimConnection.this, by, this::answer), path);
         } else {
           keys.lines().enter(SimConnection.this, by, this::answer, this::sendProgram);
         }
@@ -261,6 +283,7 @@ public final class SimConnection implements Caller {
     }
 
     private void answer(RespValue value) {
+      ticket.ifPresent(Admission.Ticket::end);
       reply.accept(SimReply.of(value));
       claim.done();
     }

@@ -1,6 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.coordination.Coordinator;
+import dev.torc.cluster.path.order.Admission;
+import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Pulse;
@@ -20,6 +22,7 @@ final class SimLoop implements Executor {
   private final Pulse pulse = new Pulse(this::every, this::onTick, this::isBusy);
   /** By the index of the peer; null while gossip reports it as down. */
   private final SimLink[] links;
+  private final Admission admission;
   private boolean isRunning = true;
   private boolean isRoundDue;
 
@@ -29,6 +32,9 @@ final class SimLoop implements Executor {
     this.number = number;
     this.coordinator = coordinator;
     this.clock = clock;
+    var config = node.cluster().coordinatorConfig();
+    this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen(),
+        config.timeoutMillis(), coordinator::farthestMillis);
     this.links = new SimLink[node.cluster().nodes().size()];
   }
 
@@ -38,6 +44,10 @@ final class SimLoop implements Executor {
 
   Coordinator coordinator() {
     return coordinator;
+  }
+
+  Admission admission() {
+    return admission;
   }
 
   HybridClock clock() {

@@ -53,7 +53,11 @@ final class SimLoops {
 
   /** The next request is one of this connection. */
   void use(long line) {
-    ofClient = all.get(Math.floorMod(line, all.size()));
+    ofClient = of(line);
+  }
+
+  SimLoop of(long line) {
+    return all.get(Math.floorMod(line, all.size()));
   }
 
   /** The writes of one connection stay on one loop. */

@@ -9,6 +9,7 @@ import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -121,6 +122,10 @@ public final class SimNode {
 
   public List<Coordinator> coordinators() {
     return loops.coordinators();
+  }
+
+  Admission admissionOf(long line) {
+    return loops.of(line).admission();
   }
 
   public SimWaiters waiters() {
@@ -259,6 +264,7 @@ public final class SimNode {
     cluster.mutant().gate(coordinator, disk.store()::needsProof, this::proof);
     coordinator.onPolicies(cluster.requirements());
     coordinator.onFormat(Format.CURRENT);
+    coordinator.reportWaits(request -> cluster.clients().onWait(request));
     return new SimLoop(this, number, coordinator, clock);
   }
 

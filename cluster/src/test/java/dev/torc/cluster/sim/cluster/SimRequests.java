@@ -37,6 +37,7 @@ public final class SimRequests implements Requests, ReadSizes {
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
     node.useLoopOf(line);
+    node.cluster().clients().beginIn(loop.scopes().scope(), 1);
     node.cluster().clients().ask(node.index(), request, -1, false, nextStep(request, outcome));
   }
 
@@ -46,6 +47,7 @@ public final class SimRequests implements Requests, ReadSizes {
     IntStream.range(0, requests.size()).forEach(
         place -> steps.put(requests.get(place), nextStep(requests.get(place), it -> outcomes.accept(it, place))));
     node.useLoopOf(line);
+    node.cluster().clients().beginIn(loop.scopes().scope(), requests.size());
     node.cluster().clients().askAll(node.index(), List.copyOf(requests),
         requests.stream().mapToLong(it -> -1).toArray(),
         (request, outcome) -> steps.get(request).accept(outcome));

@@ -303,7 +303,8 @@ public final class ClientConnection implements Caller {
     } else if (unread > 0 && outlet.unsentBytes() > 0 && stalledMillis() > unread) {
       LOG.info("closing {}: for {} ms it has read none of its replies, and sent nothing", session.address, unread);
       drop();
-    } else if (paused && session.identity().isKnown() && millisSinceReceived() > PAUSE_MILLIS) {
+    } else if (paused && session.identity().isKnown() && millisSinceReceived() > PAUSE_MILLIS
+        && (outlet.unsentBytes() > 0 || !commands.awaitsAdmission())) {
       readAhead();
     }
   }

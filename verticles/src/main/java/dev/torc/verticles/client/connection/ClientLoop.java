@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.error.Errors;
@@ -54,6 +55,7 @@ public final class ClientLoop {
   private final CommandParser parser;
   private final CommandHandler handler;
   private final CommandMeters meters;
+  private final Admission admission;
   private final LoopTurn turn;
   private final NodeMemory memory;
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
@@ -71,8 +73,7 @@ public final class ClientLoop {
 
   /** To be called on the event loop. */
   public ClientLoop(Vertx vertx, NodeConfig config, ClientRegistry clients, UserTable users, CommandHandler handler,
-      CommandMeters meters,
-      LoopTurn turn, NodeMemory memory) {
+      CommandMeters meters, Admission admission, LoopTurn turn, NodeMemory memory) {
     this.users = users;
     this.context = vertx.getOrCreateContext();
     this.limits = config.client();
@@ -83,6 +84,7 @@ public final class ClientLoop {
     this.parser = new CommandParser(limits.maxKeyBytes());
     this.handler = handler;
     this.meters = meters;
+    this.admission = admission;
     this.turn = turn;
     this.memory = memory;
     this.undelivered = new LoopBacklog(2 * memory.commands().limitBytes());
@@ -272,6 +274,10 @@ public final class ClientLoop {
 
   CommandMeters meters() {
     return meters;
+  }
+
+  Admission admission() {
+    return admission;
   }
 
   RespBuffer buffer() {

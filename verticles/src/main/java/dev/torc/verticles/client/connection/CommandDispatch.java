@@ -2,6 +2,8 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.path.CommandPath;
+import dev.torc.cluster.path.Entrance;
+import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
@@ -64,6 +66,7 @@ final class CommandDispatch {
   private final Listener listener;
   private final Tracker tracker;
   private final KeyOrder order = new KeyOrder();
+  private final Entrance entrance;
   private final TimeShare time;
   /** The memory of transactions, and of a command that waits for long. */
   private final Reservation kept;
@@ -97,6 +100,7 @@ final class CommandDispatch {
     this.replies = replies;
     this.listener = listener;
     this.tracker = connection.tracker();
+    this.entrance = new Entrance(loop.admission(), connection::readOn);
     this.time = new TimeShare(SystemClock::nanos, task -> loop.later(1, task), connection::readOn);
     this.kept = Reservation.forTransaction(loop.memory());
     this.transaction = new CommandQueue(kept);
@@ -149,7 +153,7 @@ final class CommandDispatch {
   boolean mayTakeNext() {
     return held == null && awaited == null && !pipeline.isFull() && keysInProgress < loop.limits().maxPipelined()
         && !input.isFull() && !time.isUsedUp() && !loop.pauses().holdsCommands()
-        && (deferred == null || order.isIdle());
+        && entrance.isOpen() && (deferred == null || order.isIdle());
   }
 
   /** Whether the next command has been read already. */
@@ -170,6 +174,10 @@ final class CommandDispatch {
   boolean isWaiting() {
     return held != null || loop.pauses().holdsCommands()
         || (awaited != null && CommandHandler.mayWaitLong(awaited.command));
+  }
+
+  boolean awaitsAdmission() {
+    return !entrance.isOpen();
   }
 
   /** Whether a command waits for the end of CLIENT PAUSE. */
@@ -315,7 +323,7 @@ final class CommandDispatch {
    * One command from its last byte to its reply. It owns all that the command holds, and {@link #answer} is its only
    * way out: for a result, a refusal and an exception alike.
    */
-  private final class Running extends CommandScope implements KeyOrder.Waiting {
+  private final class Running extends CommandScope implements KeyOrder.Waiting, Entrance.Entrant {
     private static final long NO_TICKET = -1;
 
     private final List<Bytes> words;
@@ -336,6 +344,9 @@ final class CommandDispatch {
     private long ticket = NO_TICKET;
     private ReplyMode mode;
     private KeyOrder.Claim claim;
+    /** Null unless it has passed the {@link Entrance}. */
+    private Admission.Ticket admitted;
+    private boolean isInRun;
     /** The keys that the client may cache. */
     private List<Bytes> tracked = List.of();
     private int keys;
@@ -410,14 +421,45 @@ final class CommandDispatch {
       }
     }
 
-    /** An ordered command does not pass one that waits for memory. */
     @Override
     public void start(boolean asOrdered) {
+      isInRun = asOrdered;
       path = asOrdered ? path.inRun() : path;
+      if (Entrance.concerns(command, path)) {
+        entrance.enter(keys, bytes(), this);
+      } else {
+        awaitMemory();
+      }
+    }
+
+    /** Those of its arguments, and of the large values that it reads. */
+    private long bytes() {
+      long bytes = 0;
+      for (int i = 1; i < words.size(); i++) {
+        bytes += words.get(i).size();
+      }
+      return command.onlyReads() ? bytes + replies.knownBytes(command) : bytes;
+    }
+
+    @Override
+    public void onAdmitted(Admission.Ticket room) {
+      admitted = room;
+      awaitMemory();
+    }
+
+    @Override
+    public void onWait() {
+      if (admitted != null) {
+        admitted.onWait();
+      }
+    }
+
+    /** An ordered command does not pass one that waits for memory. */
+    private void awaitMemory() {
       long read = command instanceof DataCommand.Set
           ? 0
           : path instanceof CommandPath.Ordered ? replies.expectedOfOrdered(command) : replies.expected(command);
-      if (read == 0 && !(asOrdered && replies.waits())) {
+      if (read == 0 && !(isInRun && replies.waits())) {
         resume(this::run);
         return;
       }
@@ -425,6 +467,10 @@ final class CommandDispatch {
         readBytes = read;
         resume(this::run);
       }, () -> answer(OutcomeReplies.NO_ROOM));
+      if (replies.waits()) {
+        // Its client may never read the replies that hold the memory.
+        onWait();
+      }
     }
 
     /** A command that may wait for days leaves the memory for which other commands wait. */
@@ -516,6 +562,9 @@ final class CommandDispatch {
     private void release() {
       if (memory != null) {
         memory.close();
+      }
+      if (admitted != null) {
+        admitted.end();
       }
       replies.onRead(readBytes);
       keysInProgress -= keys;

@@ -70,11 +70,17 @@ public final class ReplyHold {
   }
 
   private long withKnown(long madeBytes, Command command) {
-    long bytes = madeBytes;
-    for (var key : command.keys()) {
-      bytes += sizes.known(key);
+    return Math.min(COPIES * (madeBytes + knownBytes(command)), budget.limitBytes());
+  }
+
+  /** The size of the large values that this node has seen at the keys of the command. */
+  public long knownBytes(Command command) {
+    var keys = command.keys();
+    long bytes = 0;
+    for (int i = 0; i < keys.size(); i++) {
+      bytes += sizes.known(keys.get(i));
     }
-    return Math.min(COPIES * bytes, budget.limitBytes());
+    return bytes;
   }
 
   /**
