@@ -83,7 +83,7 @@ final class Bounds {
       next = hint.sinceMillis();
     }
     goOn(next, listed.isLast(), context);
-    new Transfer(leaving, limits, this::onTransferred).begin(context);
+    new Transfer(leaving, limits, 0, this::onTransferred).begin(context);
   }
 
   private void goOn(long next, boolean isLast, TaskContext context) {

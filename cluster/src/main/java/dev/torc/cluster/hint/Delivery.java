@@ -31,6 +31,8 @@ final class Delivery {
   private boolean isBusy;
   private boolean isDone;
   private long startedAt;
+  /** A thin line needs more time than the bytes get. So each batch may take twice as long as the last long one. */
+  private long extraMillis;
 
   Delivery(NodeId owner, Replicas replicas, HintLimits limits) {
     this.owner = owner;
@@ -50,6 +52,7 @@ final class Delivery {
   /** The owner is back. Delivered hints are gone, so delivery starts again at the first hint. */
   void onUp() {
     pace.onUp();
+    extraMillis = 0;
     after = Optional.empty();
   }
 
@@ -75,9 +78,8 @@ final class Delivery {
     }
     after = listed.isLast() ? Optional.empty() : Optional.of(listed.hints().getLast().key());
     startedAt = context.now().steadyMillis();
-    new Transfer(listed.hints().stream().map(pending -> item(pending, context)).toList(), limits,
-        this::onTransferred)
-        .begin(context);
+    new Transfer(listed.hints().stream().map(pending -> item(pending, context)).toList(), limits, extraMillis,
+        this::onTransferred).begin(context);
   }
 
   private Transfer.Item item(Pending pending, TaskContext context) {
@@ -97,6 +99,8 @@ final class Delivery {
         all = false;
       }
     }
+    long tookMillis = context.now().steadyMillis() - startedAt;
+    extraMillis = tookMillis < Transfer.TIMEOUT_MILLIS / 2 ? 0 : 2 * tookMillis;
     end(all, context);
   }
 
@@ -104,7 +108,8 @@ final class Delivery {
     long now = context.now().steadyMillis();
     isBusy = false;
     if (delivered) {
-      pace.onDelivered(startedAt, now);
+      // The two round trips of a batch do not show how busy the owner is.
+      pace.onDelivered(Math.min(now, startedAt + 2 * context.farthestMillis(List.of(owner))), now);
     } else {
       pace.onFailed(now);
     }

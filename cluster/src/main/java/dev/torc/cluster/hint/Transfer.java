@@ -45,11 +45,14 @@ final class Transfer {
   private final BiConsumer<List<Item>, TaskContext> ended;
   private int open;
 
-  /** @param ended called once, when nothing is open any more */
-  Transfer(List<Item> items, HintLimits limits, BiConsumer<List<Item>, TaskContext> ended) {
+  /**
+   * @param extraMillis more time for a line that has been slow
+   * @param ended called once, when nothing is open any more
+   */
+  Transfer(List<Item> items, HintLimits limits, long extraMillis, BiConsumer<List<Item>, TaskContext> ended) {
     long bytes = items.stream().mapToLong(item -> item.pending.bytes() * item.receivers.size()).sum();
     this.items = items;
-    this.timeoutMillis = Math.min(limits.maxSendMillis(), TIMEOUT_MILLIS + ByteTime.millis(bytes));
+    this.timeoutMillis = Math.min(limits.maxSendMillis(), TIMEOUT_MILLIS + extraMillis + ByteTime.millis(bytes));
     this.ended = ended;
   }
 

@@ -6,7 +6,8 @@ import java.util.function.IntSupplier;
 /**
  * How many bytes of records a {@link Stretch} asks for at a time. A stretch gets one page after the other. So the pages
  * must be larger if the rate is high or few stretches are open. They are no larger than that, because requests of
- * clients wait while a store reads or writes a page.
+ * clients wait while a store reads or writes a page. After a lost answer they are smaller, because a thin line may not
+ * carry a large page in time.
  */
 final class PageSize {
   /** A stretch needs about this time to fetch and store a page, with its pauses. */
@@ -21,11 +22,13 @@ final class PageSize {
   private final IntSupplier stretches;
   private double recordBytes;
   private double countedBytes;
+  private int maxBytes;
 
   /** @param stretches how many stretches are open */
   PageSize(CatchUpConfig config, IntSupplier stretches) {
     this.config = config;
     this.stretches = stretches;
+    this.maxBytes = config.largestPageBytes();
   }
 
   /** Returns how many bytes the page counts for the pace. */
@@ -37,7 +40,13 @@ final class PageSize {
       counted += bytes;
     }
     countedBytes += WEIGHT * (counted - countedBytes);
+    maxBytes = Math.min(config.largestPageBytes(), maxBytes + (int) (WEIGHT * maxBytes));
     return counted;
+  }
+
+  /** No answer has come for a page of this size. */
+  void onLost(int bytes) {
+    maxBytes = Math.max(config.pageBytes(), Math.min(maxBytes, bytes / 4));
   }
 
   /** The average of that over the last pages. */
@@ -48,6 +57,6 @@ final class PageSize {
   int bytes(double bytesPerSecond) {
     double counted = bytesPerSecond * ROUND_SECONDS / Math.max(1, stretches.getAsInt());
     double records = Math.min(MOST_RECORDS, counted / Math.max(RECORD_BYTES, recordBytes));
-    return Math.clamp((long) (records * recordBytes), config.pageBytes(), config.largestPageBytes());
+    return Math.clamp((long) (records * recordBytes), config.pageBytes(), maxBytes);
   }
 }

@@ -198,6 +198,9 @@ final class Stretch {
     int bytes = pageSize.bytes(pace.bytesPerSecond(context.now().steadyMillis()));
     ask(node, new SlotStep.Records(slots, from, bytes), context, answer -> {
       pace.onBytes((answer.content() instanceof SlotAnswer.Records page ? pageSize.onPage(page) : 0) - expected);
+      if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.LOST) {
+        pageSize.onLost(bytes);
+      }
       heard.on(answer);
     });
   }

@@ -113,6 +113,25 @@ class DeliveryTranscriptTest {
     assertThat(node.kept()).isZero();
   }
 
+  /** The hint needs 8 s at 1 Mbit/s. */
+  @Test
+  void aHintGetsTheTimeThatAThinLineNeeds() {
+    node.keep(owner, node.keys.getFirst(), "x".repeat(1_000_000));
+    node.up(owner);
+    for (int attempt = 0; attempt < 2; attempt++) {
+      node.passUntilSent(10 * LOOK);
+      node.ignore();
+      node.passUntilSent(10 * LOOK);
+      node.answer(sent -> NO);
+    }
+    node.passUntilSent(10 * LOOK);
+    node.pass(8_000);
+    assertThat(node.sent()).extracting(Sent::step).hasSize(1).allMatch(StoreStep.Merge.class::isInstance);
+    node.answer();
+    node.answer();
+    assertThat(node.kept()).isZero();
+  }
+
   @Test
   void whatIsNotAnsweredGoesAgainAfterAWhileAndHalfAsMuchOfIt() {
     node.keepFirst(20);

@@ -35,6 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
   private static final int TIMEOUT_MILLIS = 1_000;
+  /** With TLS and the key, a question takes up to ten round trips. A silent node takes only {@link #TIMEOUT_MILLIS}. */
+  private static final int ALL_MILLIS = 5_000;
   private static final int JOIN_MILLIS = 15_000;
 
   private final NodeConfig config;
@@ -83,11 +85,11 @@ public final class Inquiry {
             + ", or the settings torc.tls.peers and the certificates of both nodes do not fit");
   }
 
-  /** Asks all nodes at once for their state. Blocks for at most two seconds, and leaves later answers out. */
+  /** Asks all nodes at once for their state. Blocks for at most five seconds, and leaves later answers out. */
   public Answers ask(List<Address> nodes) {
     var questions = nodes.stream().<Callable<Optional<Answer>>>map(node -> () -> ask(node)).toList();
     ending.clear();
-    var answers = AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList();
+    var answers = AtOnce.results(questions, ALL_MILLIS).stream().flatMap(Optional::stream).toList();
     if (!answers.isEmpty()) {
       ending.clear();
     }
