@@ -102,8 +102,9 @@ public final class ReadCoordination extends Coordination {
     super(target, read.terms().timeoutMillis());
     this.read = read;
     this.replicas = replicas;
-    var usual = ReplicaOrder.of(replicas, read.level(), context);
-    this.order = read.bound().holder().isEmpty() ? usual : usual.from(read.bound().holder().get());
+    this.order = read.bound().holder().isEmpty()
+        ? ReplicaOrder.ofRead(replicas, read.level(), context)
+        : ReplicaOrder.of(replicas, read.level(), context).from(read.bound().holder().get());
     this.majority = Level.QUORUM.required(replicas.owners());
     this.startedAt = context.now().steadyMillis();
     this.answers = Quorum.of(read.level(), order.nodes(),
