@@ -117,9 +117,11 @@ final class LoopVerticle extends VerticleBase {
         node.shared()::onMessage, this::onNotice);
     machines.upkeep().connect(node.engine());
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
-    links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
+    links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn,
+        shell.estimates());
     distances = new Distances(shell.estimates(), shell::isLive, node.shared().links());
     links.report(node.engine().disks()::known);
+    links.onGreeted(node.shared().links()::onGreeted);
     var pulse = new Pulse(turn::every, this::onPulse, machines::isBusy);
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
@@ -202,7 +204,7 @@ final class LoopVerticle extends VerticleBase {
 
   private void open(long latestNanos, Promise<Object> opened) {
     boolean reachesAll = !ring.isEmpty() && links.live() >= ring.members().size() - 1
-        && shell.turn().clock().now().isConfirmed();
+        && shell.turn().clock().now().isConfirmed() && isReachedByFormatFour();
     if (hasLeft) {
       opened.complete();
     } else if (reachesAll || SystemClock.nanos() - latestNanos >= 0) {
@@ -210,6 +212,12 @@ final class LoopVerticle extends VerticleBase {
     } else {
       vertx.setTimer(LOOK_MILLIS, timer -> open(latestNanos, opened));
     }
+  }
+
+  /** Until a member of format 4 has its link to this node, its writes count a hint in this node's place. */
+  private boolean isReachedByFormatFour() {
+    return node.view().members().stream().filter(it -> it.format() == Format.FOURTH && links.isLive(it.id()))
+        .allMatch(it -> node.shared().links().hasGreeted(it.id()));
   }
 
   /**

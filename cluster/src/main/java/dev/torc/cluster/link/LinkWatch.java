@@ -6,12 +6,15 @@ import dev.torc.cluster.time.Moment;
 /**
  * Decides when an open link carries a ping, and when it is dead. A firewall may forget a connection without a packet to
  * either end. Pings keep it in use, find its end, and measure its round trip.
+ *
+ * <p>
+ * Silence counts from a ping on. So a peer that is paused for less than {@link #DEAD_AFTER_MICROS} keeps its links.
  */
 public final class LinkWatch {
   static final long PING_EVERY_MICROS = 1_000_000;
   /** A peer that owes an answer gets a ping after this time without a byte. So a busy peer does not seem silent. */
-  static final long PROBE_AFTER_MILLIS = 40;
-  static final long DEAD_AFTER_MICROS = 3_000_000;
+  public static final long PROBE_AFTER_MILLIS = 40;
+  public static final long DEAD_AFTER_MICROS = 3_000_000;
 
   public enum Action {
     NONE,
@@ -22,7 +25,10 @@ public final class LinkWatch {
   private final NodeId peer;
   private final PeerEstimates estimates;
   private boolean isPinging;
+  /** Whether this node has read its socket all the time since the ping. */
+  private boolean isMeasuring;
   private long pingMicros;
+  /** The later one of the last ping and the last byte. */
   private long heardMicros;
   private long tickMicros;
 
@@ -40,25 +46,46 @@ public final class LinkWatch {
     estimates.onBytes(peer, nowMicros / 1_000);
   }
 
+  /** This node does not read the link, because it waits for memory. */
+  public void onUnread(long nowMicros) {
+    isMeasuring = false;
+    onBytes(nowMicros);
+  }
+
   public void onPong(long nowMicros) {
     onBytes(nowMicros);
-    if (isPinging) {
-      isPinging = false;
+    if (isPinging && isMeasuring && !wasPaused(nowMicros)) {
       estimates.onRoundTrip(peer, nowMicros - pingMicros);
     }
+    isPinging = false;
   }
 
   /** Called at each tick of the event loop. The time of a pause of this node is no silence. */
   public Action onTick(long nowMicros, Moment now) {
-    if (nowMicros - tickMicros > 1_000 * PeerEstimates.PAUSED_MILLIS) {
+    if (wasPaused(nowMicros)) {
       heardMicros = Math.min(nowMicros, heardMicros + nowMicros - tickMicros);
+      isMeasuring = false;
     }
     tickMicros = nowMicros;
     if (isPinging) {
       return nowMicros - heardMicros > DEAD_AFTER_MICROS ? Action.CLOSE : Action.NONE;
     }
-    isPinging = nowMicros - pingMicros >= PING_EVERY_MICROS || estimates.quietMillis(peer, now) >= PROBE_AFTER_MILLIS;
-    pingMicros = isPinging ? nowMicros : pingMicros;
-    return isPinging ? Action.PING : Action.NONE;
+    if (nowMicros - pingMicros < PING_EVERY_MICROS && estimates.quietMillis(peer, now) < PROBE_AFTER_MILLIS) {
+      return Action.NONE;
+    }
+    isPinging = true;
+    isMeasuring = true;
+    pingMicros = nowMicros;
+    heardMicros = nowMicros;
+    return Action.PING;
+  }
+
+  /** Whether no byte has followed a ping for its round trip and half of the time between pings, at the last tick. */
+  public boolean isSilent() {
+    return isPinging && tickMicros - heardMicros > 1_000 * estimates.roundTripMillis(peer) + PING_EVERY_MICROS / 2;
+  }
+
+  private boolean wasPaused(long nowMicros) {
+    return nowMicros - tickMicros > 1_000 * PeerEstimates.PAUSED_MILLIS;
   }
 }

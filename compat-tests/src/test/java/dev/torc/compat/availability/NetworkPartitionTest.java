@@ -9,6 +9,7 @@ import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
 import dev.torc.compat.resp.RespSocket.ErrorReply;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 @OnEightCores
 class NetworkPartitionTest {
+  private static final int PEER_PORT = 17_001;
+
   private static NetworkedCluster cluster;
 
   @BeforeAll
@@ -126,6 +129,24 @@ class NetworkPartitionTest {
       try (var socket = cluster.connect(node)) {
         assertThat(KvReply.call(socket, "KV.GET", key, "LEVEL", "ALL").siblings()).containsExactly("merged");
         assertThat(KvReply.call(socket, "KV.GET", key, "LEVEL", "ONE").siblings()).containsExactly("merged");
+      }
+    }
+  }
+
+  /** A client has one event loop, so each node gets more clients than it has loops. */
+  @Test
+  void connectionsThatAFirewallHasForgottenAreReplacedOnAllLoopsAndEndedAtBothEnds() {
+    var network = cluster.network();
+    Eventually.that("each of four loops has two links", Duration.ofSeconds(60),
+        () -> network.connectionsTo(PEER_PORT).size() == 3 * 4 * 2);
+    var forgotten = network.connectionsTo(PEER_PORT);
+    network.forget(forgotten);
+    Eventually.that("no node keeps a forgotten connection", Duration.ofSeconds(30),
+        () -> Collections.disjoint(network.connectionsTo(PEER_PORT), forgotten));
+    for (int client = 0; client < 3 * 8; client++) {
+      try (var socket = cluster.connect(client / 8)) {
+        assertThat(KvReply.call(socket, "KV.SET", "forgotten" + client, "v", "LEVEL", "ALL").fields())
+            .containsEntry("replicas", 3L);
       }
     }
   }

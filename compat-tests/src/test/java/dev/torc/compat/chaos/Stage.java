@@ -66,7 +66,10 @@ final class Stage implements AutoCloseable {
     }
   }
 
+  /** The round trips between the nodes are 0, 4, 20 and 24 ms. */
   private void equip() {
+    cluster.network().place(CLOCK_NODE, 2);
+    cluster.network().place(LEAVING_NODE, 10);
     disk = SmallDisk.mount(cluster.home(SMALL_DISK_NODE));
     cluster.equip(SMALL_DISK_NODE, new NetworkedCluster.Equipment(List.of(), Map.of(),
         List.of("engine.low-space=2 MiB", "engine.memtable=4 MiB")));

@@ -3,6 +3,7 @@ package dev.torc.compat.process;
 import dev.torc.cluster.environment.Requirement;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -32,12 +33,15 @@ public final class Network implements AutoCloseable {
   }
 
   private static final Pattern LEFT = Pattern.compile("\\btorc(\\d+)[hbtvpq]\\d*\\b");
+  private static final Pattern ADDRESS = Pattern.compile("\\d+(?:\\.\\d+){3}:\\d+");
 
   private final String name = "torc" + ProcessHandle.current().pid();
   private final String bridge = name + "b";
   private final String table = name + "t";
   private final String subnet;
   private final int hosts;
+  private final Map<Integer, Integer> distancesMillis = new TreeMap<>();
+  private final Map<Integer, Process> lines = new TreeMap<>();
 
   private Network(String subnet, int hosts) {
     this.subnet = subnet;
@@ -150,13 +154,30 @@ public final class Network implements AutoCloseable {
 
   /** From now on, exactly these packets between hosts are lost. The change takes effect at once and as a whole. */
   public void apply(List<Loss> losses) {
+    drop(losses.stream().map(loss -> "ip saddr " + address(loss.from()) + " ip daddr " + address(loss.to())
+        + (loss.percent() < 100 ? " numgen random mod 100 < " + loss.percent() : "")).toList());
+  }
+
+  /** The open connections to a port, at either end. Each is named by the address and the port that have opened it. */
+  public List<String> connectionsTo(int port) {
+    return IntStream.range(0, hosts).boxed()
+        .flatMap(host -> ADDRESS.matcher(Program.run("ip", "netns", "exec", space(host), "ss", "-Htn", "state",
+            "established", "( sport = :" + port + " or dport = :" + port + " )").out().replace("]", "")).results())
+        .map(MatchResult::group).filter(end -> !end.endsWith(":" + port)).distinct().toList();
+  }
+
+  /** A firewall forgets these connections: their packets are lost, and all others pass. */
+  public void forget(List<String> connections) {
+    drop(connections.stream().map(end -> end.split(":")).flatMap(end -> Stream
+        .of("ip saddr " + end[0] + " tcp sport " + end[1], "ip daddr " + end[0] + " tcp dport " + end[1])).toList());
+  }
+
+  private void drop(List<String> packets) {
     var rules = new StringBuilder("table bridge " + table + "\ndelete table bridge " + table + "\n");
-    if (!losses.isEmpty()) {
+    if (!packets.isEmpty()) {
       rules.append("table bridge ").append(table)
           .append(" {\nchain parting {\ntype filter hook forward priority 0; policy accept;\n");
-      losses.forEach(loss -> rules.append("ip saddr ").append(address(loss.from())).append(" ip daddr ")
-          .append(address(loss.to())).append(loss.percent() < 100 ? " numgen random mod 100 < " + loss.percent() : "")
-          .append(" drop\n"));
+      packets.forEach(match -> rules.append(match).append(" drop\n"));
       rules.append("}\n}\n");
     }
     Program ended = Program.run(List.of("nft", "-f", "-"), Map.of(), rules.toString().getBytes());
@@ -167,11 +188,27 @@ public final class Network implements AutoCloseable {
     apply(List.of());
   }
 
-  /**
-   * Makes the packets of a host late and out of order, and duplicates some, until it is closed. This includes the
-   * packets of this process.
-   */
+  /** From now on, all packets of a host take so long in each direction. This includes the packets of this process. */
+  public void place(int host, int delayMillis) {
+    distancesMillis.put(host, delayMillis);
+    restoreLine(host);
+  }
+
+  /** Makes the packets of a host late and out of order instead, and duplicates some, until it is closed. */
   public AutoCloseable lengthen(int host, int delayMillis, int jitterMillis, int duplicatedPercent, int seed) {
+    removeLine(host);
+    addLine(host, delayMillis, jitterMillis, duplicatedPercent, seed);
+    return () -> restoreLine(host);
+  }
+
+  private void restoreLine(int host) {
+    removeLine(host);
+    if (distancesMillis.containsKey(host)) {
+      addLine(host, distancesMillis.get(host), 0, 0, 0);
+    }
+  }
+
+  private void addLine(int host, int delayMillis, int jitterMillis, int duplicatedPercent, int seed) {
     String near = name + "p" + (host + 1);
     String far = name + "q" + (host + 1);
     must("ip", "link", "add", near, "type", "veth", "peer", "name", far);
@@ -181,16 +218,21 @@ public final class Network implements AutoCloseable {
     var line = NativeCode.start(NativeCode.program("line"), cable(host), near, Integer.toString(delayMillis),
         Integer.toString(jitterMillis), Integer.toString(duplicatedPercent), Integer.toString(seed));
     must("ip", "link", "set", far, "master", bridge, "up");
-    return () -> {
+    lines.put(host, line);
+  }
+
+  private void removeLine(int host) {
+    if (lines.remove(host) instanceof Process line) {
       line.destroyForcibly().onExit().join();
-      must("ip", "link", "del", near);
+      must("ip", "link", "del", name + "p" + (host + 1));
       must("ip", "link", "set", cable(host), "master", bridge, "arp", "on");
-    };
+    }
   }
 
   /** The nodes on these hosts must have ended. */
   @Override
   public void close() {
+    lines.values().forEach(line -> line.destroyForcibly().onExit().join());
     Program.run("nft", "delete", "table", "bridge", table);
     for (int host = 0; host < hosts; host++) {
       Program.run("ip", "link", "del", cable(host));

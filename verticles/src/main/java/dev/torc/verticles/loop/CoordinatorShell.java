@@ -161,6 +161,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   @Override
+  public void onPeerOpening(NodeId peer) {
+    coordinator.onPeerUp(peer);
+  }
+
+  @Override
   public void onPeerStopping(NodeId peer) {
     coordinator.onPeerStopping(peer);
   }
@@ -202,6 +207,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     return coordinator.isLive(node);
   }
 
+  /** As {@link Peers#answersPings}. */
+  public boolean answersPings(NodeId peer) {
+    return peers.answersPings(peer);
+  }
+
   public void onFitness(NodeId node, Fitness fitness) {
     coordinator.onFitness(node, fitness);
   }
@@ -212,7 +222,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   public void onTick() {
     perform(() -> coordinator.onTick(clock.now()));
-    peers.sendHeld();
+    peers.onTick();
   }
 
   public void onSecond() {

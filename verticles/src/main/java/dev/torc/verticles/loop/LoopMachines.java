@@ -34,6 +34,12 @@ public record LoopMachines(CoordinatorShell coordinator, UpkeepShell upkeep,
     upkeep.onPeerUp(peer);
   }
 
+  /** Background tasks wait until the peer is up. */
+  @Override
+  public void onPeerOpening(NodeId peer) {
+    coordinator.onPeerOpening(peer);
+  }
+
   /** Background tasks go on until the peer is down. */
   @Override
   public void onPeerStopping(NodeId peer) {

@@ -11,6 +11,9 @@ public interface PeerEvents {
 
   void onPeerUp(NodeId peer);
 
+  /** Requests to the peer wait for its link. {@link #onPeerUp} or {@link #onPeerDown} follows. */
+  void onPeerOpening(NodeId peer);
+
   /** The peer is about to stop. It still answers. If it serves again without a pause, {@link #onPeerUp} follows. */
   void onPeerStopping(NodeId peer);
 

@@ -101,7 +101,7 @@ public final class UpkeepShell {
     for (var effect : effects) {
       switch (effect) {
         case Effect.Store store -> stores.addBackground(store);
-        case Effect.Send send -> peers.send(send.to(), send.message(), undelivered);
+        case Effect.Send send -> peers.sendBehind(send.to(), send.message(), undelivered);
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> coordinator.request(begin.request(),
             outcome -> perform(upkeep.onOutcome(begin.ticket(), outcome, turn.clock().now())));

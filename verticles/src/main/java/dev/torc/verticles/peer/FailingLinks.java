@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Finds the peers that run, but to which no link comes about: a certificate or the key does not fit, or a firewall
- * passes only UDP. The link to a peer that has died fails too, some time before gossip reports it. So a peer counts
- * only if it has sent a heartbeat well after its link began to fail.
+ * Finds the peers that run, but whose links fail: a certificate or the key does not fit, or a firewall passes only UDP.
+ * The link to a peer that has died fails too, some time before gossip reports it. So a peer counts only if it has sent
+ * a heartbeat well after its link began to fail.
  */
 final class FailingLinks {
   /** By this look, the last heartbeat of a peer that has died has arrived. */
@@ -23,7 +23,7 @@ final class FailingLinks {
   /**
    * Called every second.
    *
-   * @param unlinked the latest heartbeats of the peers that are up and have no link
+   * @param unlinked the latest heartbeats of the peers that are up and whose link fails
    */
   List<NodeId> look(List<MemberDigest> unlinked) {
     var next = new TreeMap<NodeId, Failing>();

@@ -1,5 +1,11 @@
 package dev.torc.verticles.peer;
 
+import dev.torc.cluster.link.LinkWatch;
+import dev.torc.cluster.link.PeerEstimates;
+import dev.torc.cluster.link.SendWindow;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.LinkSignal;
 import dev.torc.cluster.wire.bytes.FrameAssembler;
 import dev.torc.cluster.wire.bytes.FrameQueue;
 import dev.torc.protocol.binary.ByteWriter;
@@ -12,19 +18,26 @@ import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.SocketWrites;
 import dev.torc.verticles.security.PeerTls;
 import dev.torc.verticles.security.RefusalLog;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A connection between two nodes, in either direction. The messages of one turn of the loop are sent together. */
+/**
+ * A connection between two nodes, in either direction. The messages of one turn of the loop are sent together. After
+ * the hellos it answers pings, and sends large messages within a {@link SendWindow}.
+ */
 final class FrameSocket {
   private static final int FRAME_ROOM = 64;
   /** Small messages that may wait without counting in the memory for all peers. */
   private static final int UNCOUNTED_BYTES = 1 << 20;
+  /** The other end gets a sign of life before it would ask for one. */
+  private static final long ALIVE_EVERY_MICROS = 1_000 * LinkWatch.PROBE_AFTER_MILLIS / 2;
 
   private final Vertx vertx;
   private final Cable cable;
@@ -37,6 +50,7 @@ final class FrameSocket {
   private final ByteBudget.Share largeOut;
   private final ByteBudget.Share unfinished;
   private final int chunkBytes;
+  private final SendWindow window = new SendWindow();
   private Runnable closed = () -> {};
   private Runnable drained = () -> {};
   private volatile boolean ended;
@@ -45,7 +59,14 @@ final class FrameSocket {
   private boolean leaving;
   private boolean moved;
   private boolean isRefused;
-  private boolean takesLarge;
+  private boolean isPaused;
+  /** 0 before the hellos. */
+  private int format;
+  /** Null at the end that has accepted the connection. */
+  private LinkWatch watch;
+  private long sentMicros;
+  private long heardMicros;
+  private long tickMicros;
 
   /** @param onMessage receives each message; if it throws {@link MalformedException}, the connection is closed */
   FrameSocket(NetSocket socket, LoopTurn turn, PeerSettings settings, NodeMemory memory, Context context,
@@ -57,7 +78,7 @@ final class FrameSocket {
     this.onMessage = onMessage;
     this.toPeers = memory.toPeers();
     this.largeOut = memory.toPeers().share(() -> {});
-    this.unfinished = memory.fromPeers().share(() -> context.runOnContext(nothing -> socket.resume()));
+    this.unfinished = memory.fromPeers().share(() -> context.runOnContext(nothing -> resume()));
     this.chunkBytes = settings.chunkBytes();
     socket.closeHandler(nothing -> onClosed());
     this.outgoing = new FrameQueue(settings.chunkBytes(), settings.queueLimitBytes(), settings.frameLimitBytes());
@@ -74,16 +95,21 @@ final class FrameSocket {
 
   /** False if too many bytes are already waiting. */
   boolean send(ByteWriter message) {
-    boolean taken = queue(message);
-    if (taken) {
-      sendQueued();
-    }
-    return taken;
+    return onOffered(!ended && hasRoomFor(message.size()) && outgoing.offer(message));
   }
 
-  /** As {@link #send(ByteWriter)}, but the message waits for the next one that is sent, or for {@link #sendQueued}. */
-  boolean queue(ByteWriter message) {
-    return !ended && hasRoomFor(message.size()) && outgoing.offer(message);
+  /** The same for background work. Small messages pass it, unless it is shorter than any chunk. */
+  boolean sendBehind(ByteWriter message) {
+    return message.size() <= SendWindow.MIN_CHUNK_BYTES
+        ? send(message)
+        : onOffered(!ended && holdOut(message.size()) && outgoing.offerAsLarge(message));
+  }
+
+  private boolean onOffered(boolean isTaken) {
+    if (isTaken) {
+      sendQueued();
+    }
+    return isTaken;
   }
 
   /**
@@ -106,16 +132,55 @@ final class FrameSocket {
     drained = callback;
   }
 
-  void sendQueued() {
+  private void sendQueued() {
     if (!leaving) {
       leaving = true;
       turn.atEnd(this::write);
     }
   }
 
-  /** Until the other end is known to be a peer, it gets no memory for messages of several frames. */
-  void takeLargeMessages() {
-    takesLarge = true;
+  /** The other end is a peer. Until then it gets no memory for messages of several frames, and no signals. */
+  void onAccepted(int agreedFormat) {
+    format = agreedFormat;
+    tickMicros = micros();
+    heardMicros = tickMicros;
+  }
+
+  /** The same at the end that has connected. */
+  void onConnected(int agreedFormat, LinkWatch ofLink) {
+    onAccepted(agreedFormat);
+    watch = ofLink;
+  }
+
+  /** Called at each tick after the hellos. Returns whether the {@link LinkWatch} finds the connection dead. */
+  boolean onTick(long nowMicros, Moment now) {
+    if (isPaused || nowMicros - tickMicros > 1_000 * PeerEstimates.PAUSED_MILLIS) {
+      heardMicros = nowMicros;
+    }
+    tickMicros = nowMicros;
+    if (isPaused) {
+      showLife(nowMicros);
+      if (watch != null) {
+        watch.onUnread(nowMicros);
+      }
+    }
+    var action = watch == null ? LinkWatch.Action.NONE : watch.onTick(nowMicros, now);
+    if (action == LinkWatch.Action.PING) {
+      ping(0);
+      sendQueued();
+    }
+    return action == LinkWatch.Action.CLOSE;
+  }
+
+  boolean isSilent() { return watch != null && watch.isSilent(); }
+
+  /** For how long this node has read no byte, at the last tick. */
+  long quietMicros() {
+    return tickMicros - heardMicros;
+  }
+
+  static long micros() {
+    return SystemClock.nanos() / 1_000;
   }
 
   /** The address of the other end, without the port. */
@@ -128,6 +193,9 @@ final class FrameSocket {
   }
 
   private void onClosed() {
+    if (ended) {
+      return;
+    }
     ended = true;
     largeOut.close();
     unfinished.close();
@@ -149,6 +217,10 @@ final class FrameSocket {
         return false;
       }
     }
+    return holdOut(bytes);
+  }
+
+  private boolean holdOut(int bytes) {
     boolean room = largeOut.raiseNow(outgoing.waitingBytes() + bytes);
     holdsOut |= room;
     return room;
@@ -170,6 +242,17 @@ final class FrameSocket {
     socket.close();
   }
 
+  /** Ends the connection at once. {@link #close} first waits for the last write, which a dead one never completes. */
+  void abort() {
+    isRefused = true;
+    closeChannel();
+    onClosed();
+  }
+
+  private void closeChannel() {
+    ((NetSocketInternal) socket).channelHandlerContext().close();
+  }
+
   /** From any thread. */
   boolean isOpen() { return !ended; }
 
@@ -189,9 +272,10 @@ final class FrameSocket {
     if (closesIfCut()) {
       return;
     }
-    while (!outgoing.isEmpty() && !socket.writeQueueFull()) {
+    while (!ended && !socket.writeQueueFull() && cutChunks()) {
       moved = true;
-      outgoing.next(this::write);
+      sentMicros = micros();
+      outgoing.flush(this::write);
     }
     if (holdsOut && !ended) {
       largeOut.become(outgoing.waitingBytes());
@@ -202,11 +286,63 @@ final class FrameSocket {
     }
   }
 
+  /**
+   * Returns whether bytes are ready to leave. A paused connection reads no pongs, so it has no window. Otherwise two
+   * nodes could wait for each other's memory.
+   */
+  private boolean cutChunks() {
+    boolean hasWindow = !isPaused && (watch != null || format > Format.FOURTH);
+    int length;
+    do {
+      length = outgoing.largeBytes() == 0
+          ? 0
+          : outgoing.cut(hasWindow ? window.nextChunkBytes(chunkBytes) : chunkBytes);
+      if (length > 0 && hasWindow) {
+        ping(length);
+      }
+    } while (length > 0 && outgoing.readyBytes() < chunkBytes);
+    return outgoing.readyBytes() > 0;
+  }
+
+  private void ping(int afterChunkBytes) {
+    if (outgoing.offerSignal(LinkSignal.PING.encode(format))) {
+      window.onPing(afterChunkBytes, micros());
+    }
+  }
+
+  private void showLife(long nowMicros) {
+    if (format > Format.FOURTH && nowMicros - sentMicros >= ALIVE_EVERY_MICROS && outgoing.readyBytes() == 0) {
+      onOffered(outgoing.offerSignal(LinkSignal.ALIVE.encode(format)));
+    }
+  }
+
+  private void onSignal(LinkSignal signal) {
+    switch (signal) {
+      case PING -> {
+        if (!onOffered(outgoing.offerSignal(LinkSignal.PONG.encode(format)))) {
+          throw new MalformedException("it sends pings, and reads no answers");
+        }
+      }
+      case PONG -> {
+        if (!window.expectsPong()) {
+          throw new MalformedException("an answer to no ping");
+        } else if (window.onPong(micros())) {
+          sendQueued();
+        } else {
+          watch.onPong(micros());
+        }
+      }
+      case ALIVE -> {
+        // Its bytes have counted.
+      }
+    }
+  }
+
   private void write(byte[] bytes, int length) {
     SocketWrites.write(socket, bytes, 0, length).onComplete(done -> {
       if (done.failed()) {
         // The peer would take the next frame for the rest of the missing one. A close by Vert.x could still send it.
-        ((NetSocketInternal) socket).channelHandlerContext().close();
+        closeChannel();
       }
     });
   }
@@ -228,9 +364,16 @@ final class FrameSocket {
     if (bytes < unfinished.held()) {
       unfinished.become(bytes);
     } else if (!unfinished.raise(bytes, true)) {
+      isPaused = true;
       socket.pause();
+      sendQueued();
     }
     holdsIn = bytes > 0;
+  }
+
+  private void resume() {
+    isPaused = false;
+    socket.resume();
   }
 
   private void onData(Buffer data) {
@@ -238,11 +381,23 @@ final class FrameSocket {
     if (isRefused || closesIfCut()) {
       return;
     }
+    heardMicros = micros();
+    if (watch != null) {
+      watch.onBytes(heardMicros);
+    }
     try {
       for (var message : incoming.feed(data.getBytes())) {
-        onMessage.accept(message);
+        var signal = format == 0 ? Optional.<LinkSignal>empty() : LinkSignal.in(message, format);
+        if (signal.isPresent()) {
+          onSignal(signal.get());
+        } else {
+          onMessage.accept(message);
+        }
       }
-      if (!takesLarge && incoming.unfinishedBytes() > 0) {
+      if (incoming.isWithinFrame()) {
+        showLife(heardMicros);
+      }
+      if (format == 0 && incoming.unfinishedBytes() > 0) {
         throw new MalformedException("a large message before the hello");
       }
       holdUnfinished();

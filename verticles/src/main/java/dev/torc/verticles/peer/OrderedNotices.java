@@ -14,11 +14,13 @@ import java.util.function.Supplier;
  * connection waits here, and later ones wait behind it. They count as published, so publishers slow down meanwhile.
  *
  * <p>
- * A frozen or slow peer must not stop the publishers. If a notice has waited for two seconds, all that wait are
- * dropped. Further ones then wait only after the connection has drained.
+ * A frozen or slow peer must not stop the publishers. If a notice has waited for two seconds and some round trips, all
+ * that wait are dropped. Further ones then wait only after the connection has drained.
  */
 final class OrderedNotices {
   private static final long STALLED_NANOS = 2_000_000_000L;
+  /** A connection needs them to reach its rate. */
+  private static final int ROUND_TRIPS = 4;
 
   private final Deque<Waiting> waiting = new ArrayDeque<>(0);
   private final Function<PeerMessage, ByteWriter> written;
@@ -66,8 +68,9 @@ final class OrderedNotices {
     return waiting.size() < before;
   }
 
-  void dropIfStalled(long nowNanos) {
-    if (!waiting.isEmpty() && nowNanos - waiting.peek().sinceNanos > STALLED_NANOS) {
+  void dropIfStalled(long nowNanos, long roundTripMillis) {
+    long limitNanos = STALLED_NANOS + ROUND_TRIPS * roundTripMillis * 1_000_000;
+    if (!waiting.isEmpty() && nowNanos - waiting.peek().sinceNanos > limitNanos) {
       clear();
       isStalled = true;
     }

@@ -1,9 +1,11 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.link.LinkWatch;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.time.Backoff;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.protocol.binary.ByteWriter;
@@ -22,6 +24,7 @@ import io.vertx.core.net.NetSocket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -29,7 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One event loop's connection to one peer. When it breaks, it is opened again, with growing pauses.
+ * One event loop's connection to one peer. When it breaks, or its {@link LinkWatch} finds it dead, it is opened again.
+ * The first attempt begins at once, and requests wait for it. Further attempts follow with growing pauses.
  *
  * <p>
  * A write is answered after W acknowledgements, while its copies for slower replicas are still queued. So the limit for
@@ -51,19 +55,22 @@ final class PeerLink {
   private final NodeMemory memory;
   private final PeerEvents machines;
   private final LoopTurn turn;
+  private final PeerEstimates estimates;
   private final Written written;
   private final Runnable onChange;
   private final Backoff backoff;
   private final Deque<Held> held = new ArrayDeque<>();
-  private final ForwardedRequests forwarded;
   private final OrderedNotices notices;
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
   private boolean isTurnOfNotices;
-  private boolean owesAnswer;
-  private boolean wasOwing;
-  private long askedNanos;
+  private boolean isOpening = true;
+  /** When the last step of opening has begun or ended: the attempt, or the hello. */
+  private long stepMicros;
+  private long connectMicros;
+  private long diedMicros = Long.MIN_VALUE / 2;
+  private boolean hasDiedTwice;
   /** The handshake for the cluster key on this connection; null before it begins. */
   private Handshake.Caller proof;
   private boolean isProved;
@@ -76,7 +83,7 @@ final class PeerLink {
   private long retryTimer = -1;
   private long attempt;
 
-  /** A large request that waits for room in the queue. */
+  /** A large request that waits for room in the queue, or any request that waits for the connection. */
   private record Held(PeerMessage.Single request, int bytes, LongConsumer undelivered, LongPredicate isAwaited) {}
 
   /** Encodes a message in a format. */
@@ -89,7 +96,7 @@ final class PeerLink {
    * @param onChange called when the link becomes usable or unusable
    */
   PeerLink(Vertx vertx, NetClient client, PeerHello hello, PeerSettings settings, ClusterKey key, NodeMemory memory,
-      PeerEvents machines, LoopTurn turn, Written written, Member peer,
+      PeerEvents machines, LoopTurn turn, PeerEstimates estimates, Written written, Member peer,
       Runnable onChange) {
     this.vertx = vertx;
     this.client = client;
@@ -99,8 +106,7 @@ final class PeerLink {
     this.memory = memory;
     this.machines = machines;
     this.turn = turn;
-    this.forwarded = new ForwardedRequests(turn::lacksCores, action -> turn.after(ForwardedRequests.MOST_NANOS, action),
-        this::sendQueued);
+    this.estimates = estimates;
     this.written = written;
     this.notices = new OrderedNotices(memory, message -> written.of(message, format));
     this.peer = peer;
@@ -120,6 +126,7 @@ final class PeerLink {
     peer = member;
     if ((isBack || isRestarted) && !ready && !closed) {
       backoff.reset();
+      isOpening = true;
       reconnect();
     }
   }
@@ -141,9 +148,8 @@ final class PeerLink {
    * lasted. A new connection is open within the pauses of {@link #retry}.
    */
   void onDown() {
-    held.clear();
     if (socket != null) {
-      socket.close();
+      socket.abort();
     }
   }
 
@@ -156,9 +162,18 @@ final class PeerLink {
 
   boolean isReady() { return ready; }
 
-  /** For how long the peer has owed an answer, and has sent none. */
-  long silentNanos() {
-    return owesAnswer ? SystemClock.nanos() - askedNanos : 0;
+  /** Whether the first attempt to connect is in progress. */
+  boolean isOpening() { return isOpening; }
+
+  boolean isSilent() { return ready && socket.isSilent(); }
+
+  /** Whether the link is closed or silent, or dies again and again. That happens if only large packets are lost. */
+  boolean fails() {
+    return !ready || isSilent() || (hasDiedTwice && hasDiedRecently());
+  }
+
+  private boolean hasDiedRecently() {
+    return FrameSocket.micros() - diedMicros < PeerLinks.FORGOTTEN_MICROS;
   }
 
   boolean send(PeerMessage message) {
@@ -167,45 +182,21 @@ final class PeerLink {
           (bytes, encoded) -> (held.isEmpty() || bytes <= settings.chunkBytes()) && socket.sendInOrder(bytes, encoded),
           SystemClock.nanos());
     }
-    return ready && onQueued(queue(written.of(message, format)), message);
+    return ready && send(written.of(message, format));
   }
 
-  private void sendQueued() {
-    if (socket != null) {
-      socket.sendQueued();
+  /** As {@link FrameSocket#sendBehind}. */
+  boolean sendBehind(PeerMessage message) {
+    if (!ready) {
+      return false;
     }
-  }
-
-  private boolean onQueued(boolean isQueued, PeerMessage message) {
-    if (isQueued) {
-      forwarded.onQueued(message);
-    }
-    if (isQueued && !owesAnswer && expectsAnswer(message)) {
-      owesAnswer = true;
-      askedNanos = SystemClock.nanos();
-    }
-    return isQueued;
-  }
-
-  private static boolean expectsAnswer(PeerMessage message) {
-    return message instanceof PeerMessage.Together together
-        ? together.parts().stream().anyMatch(PeerLink::expectsAnswer)
-        : message instanceof PeerMessage.Ask ask && ask.id() != Effect.Store.UNANSWERED;
-  }
-
-  /**
-   * Whether the link is closed, or has brought no answer since before the last call. A firewall may drop its packets.
-   */
-  boolean fails() {
-    boolean isSilent = wasOwing;
-    owesAnswer &= ready;
-    wasOwing = owesAnswer;
-    return !ready || isSilent;
+    var bytes = written.of(message, format);
+    return isLarge(bytes) ? send(bytes) : socket.sendBehind(bytes);
   }
 
   /** A large request does not pass those that are held. */
-  private boolean queue(ByteWriter request) {
-    return (!isLarge(request) || held.isEmpty() && socket.reserve(request.size())) && socket.queue(request);
+  private boolean send(ByteWriter request) {
+    return (!isLarge(request) || held.isEmpty() && socket.reserve(request.size())) && socket.send(request);
   }
 
   private boolean isLarge(ByteWriter request) {
@@ -215,10 +206,10 @@ final class PeerLink {
   /** False if the request is neither sent nor held. */
   boolean sendOrHold(PeerMessage.Single request, LongConsumer undelivered, LongPredicate isAwaited) {
     if (!ready) {
-      return false;
+      return isOpening && isAwaited.test(request.id()) && held.add(new Held(request, 0, undelivered, isAwaited));
     }
     var bytes = written.of(request, format);
-    if (onQueued(queue(bytes), request)) {
+    if (send(bytes)) {
       return true;
     }
     return isLarge(bytes) && bytes.size() <= settings.queueLimitBytes() && isAwaited.test(request.id())
@@ -243,16 +234,36 @@ final class PeerLink {
     sendWaiting();
   }
 
-  /** Sends what has room by now. Of the other requests, only the awaited ones stay. */
-  void sendHeld() {
+  /** Watches the connection, and sends what has room by now. Of the other requests, only the awaited ones stay. */
+  void onTick(long nowMicros, Moment now) {
+    if (ready && socket.onTick(nowMicros, now)) {
+      LOG.debug("{} has not answered a ping, so its link is opened again", peer.name());
+      hasDiedTwice = hasDiedRecently();
+      diedMicros = nowMicros;
+      socket.abort();
+    }
     if (held.isEmpty() && notices.isEmpty()) {
       return;
     }
-    sendWaiting();
-    notices.dropIfStalled(SystemClock.nanos());
+    if (ready) {
+      sendWaiting();
+      notices.dropIfStalled(SystemClock.nanos(), estimates.roundTripMillis(peer.id()));
+    }
     var givenUp = new ArrayList<Held>();
     held.removeIf(it -> !it.isAwaited.test(it.request.id()) && givenUp.add(it));
     givenUp.forEach(it -> it.undelivered.accept(it.request.id()));
+  }
+
+  /** The requests that have waited for the connection are sent if it is ready, and are undelivered otherwise. */
+  void endOpening() {
+    isOpening = false;
+    var waiting = List.copyOf(held);
+    held.clear();
+    for (var it : waiting) {
+      if (!sendOrHold(it.request, it.undelivered, it.isAwaited)) {
+        it.undelivered.accept(it.request.id());
+      }
+    }
   }
 
   long waitingBytes() {
@@ -261,6 +272,7 @@ final class PeerLink {
 
   void close() {
     closed = true;
+    isOpening = false;
     if (socket != null) {
       socket.close();
     }
@@ -268,10 +280,11 @@ final class PeerLink {
 
   private void connect() {
     long mine = ++attempt;
+    stepMicros = FrameSocket.micros();
     HostNames.of(vertx).connect(client, peer.peerPort(), peer.host())
         .onComplete(connected -> onConnected(connected, mine), failure -> {
           if (mine == attempt) {
-            retry();
+            onFailed();
           }
         });
   }
@@ -281,6 +294,7 @@ final class PeerLink {
       connected.close();
       return;
     }
+    connectMicros = endStep();
     settings.tls().connect(connected, isSecure);
     socket = new FrameSocket(connected, turn, settings, memory, vertx.getOrCreateContext(), message -> {
       if (itsAttempt == attempt && socket != null) {
@@ -298,9 +312,16 @@ final class PeerLink {
     var greeted = socket;
     vertx.setTimer(PeerServer.HELLO_MILLIS, timer -> {
       if (!ready) {
-        greeted.close();
+        greeted.abort();
       }
     });
+  }
+
+  /** Returns how long the step has taken. */
+  private long endStep() {
+    long begun = stepMicros;
+    stepMicros = FrameSocket.micros();
+    return stepMicros - begun;
   }
 
   private void prove() {
@@ -352,11 +373,7 @@ final class PeerLink {
       return;
     }
     if (ready) {
-      owesAnswer = false;
-      wasOwing = false;
-      var decoded = PeerCodec.decode(message, format);
-      forwarded.onReceived(decoded);
-      machines.onPeerMessage(0, decoded);
+      machines.onPeerMessage(0, PeerCodec.decode(message, format));
       return;
     }
     if (message.length == 0) {
@@ -370,14 +387,26 @@ final class PeerLink {
     } else if (key.isDemanded() && !isProved) {
       reconnect();
     } else {
-      socket.takeLargeMessages();
-      socket.onDrained(this::onDrained);
-      format = Math.min(hello.format(), greeting.format());
-      ready = true;
-      warned = false;
-      backoff.reset();
-      onChange.run();
+      onReady(Math.min(hello.format(), greeting.format()));
     }
+  }
+
+  /**
+   * The first requests need a round trip before a ping has measured one. Each step of opening has taken at least one.
+   */
+  private void onReady(int agreedFormat) {
+    long roundTripMicros = Math.min(connectMicros, endStep());
+    if (estimates.distanceMicros(peer.id()) == 0) {
+      estimates.onRoundTrip(peer.id(), roundTripMicros);
+    }
+    format = agreedFormat;
+    socket.onConnected(format, new LinkWatch(peer.id(), estimates, stepMicros));
+    socket.onDrained(this::onDrained);
+    ready = true;
+    warned = false;
+    backoff.reset();
+    endOpening();
+    onChange.run();
   }
 
   /** Logs the reason once, however often the link is tried again. */
@@ -393,16 +422,31 @@ final class PeerLink {
     return peer.host() + ":" + peer.peerPort();
   }
 
+  /** A peer that ends each connection soon after its hello is not tried without a pause. */
   private void onClosed() {
-    boolean was = ready;
+    socket = null;
+    if (!ready) {
+      isSecure = settings.tls().isNextSecure(isSecure);
+      onFailed();
+      return;
+    }
     held.clear();
     notices.clear();
     ready = false;
-    socket = null;
-    if (was) {
-      onChange.run();
+    onChange.run();
+    if (closed || endStep() < 1_000 * settings.reconnectMinMillis()) {
+      retry();
     } else {
-      isSecure = settings.tls().isNextSecure(isSecure);
+      isOpening = true;
+      connect();
+      onChange.run();
+    }
+  }
+
+  private void onFailed() {
+    if (isOpening) {
+      endOpening();
+      onChange.run();
     }
     retry();
   }

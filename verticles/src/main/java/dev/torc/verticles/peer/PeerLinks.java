@@ -2,13 +2,16 @@ package dev.torc.verticles.peer;
 
 import dev.torc.cluster.disk.DiskReport;
 import dev.torc.cluster.disk.KnownDisks;
-import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.link.LinkWatch;
+import dev.torc.cluster.link.PeerEstimates;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
@@ -28,19 +31,22 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /**
- * One event loop's links to all other nodes, and the connections on which their requests come. For the coordinator of
- * this loop, a peer is live while its link is open and gossip hears it.
+ * One event loop's links to all other nodes, and the connections on which their requests come. A peer is live while its
+ * link is open and gossip hears it. For the coordinator, it is also live during the first attempt to open the link.
+ * Otherwise a fallback would replace a healthy replica.
  */
 public final class PeerLinks implements Peers {
   private static final StoreAnswer NO_ROOM = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many large answers are waiting (peer.queue-limit)");
 
-  private static final long SILENT_NANOS = 500_000_000;
+  /** By then, a peer that runs has found its end of a silent connection dead, and has opened another one. */
+  static final long FORGOTTEN_MICROS = 3 * LinkWatch.DEAD_AFTER_MICROS;
 
   private final Vertx vertx;
   /** This reference keeps the client open, because Vert.x closes a client that is garbage-collected. */
@@ -52,14 +58,18 @@ public final class PeerLinks implements Peers {
   private final NodeMemory memory;
   private final PeerEvents machines;
   private final LoopTurn turn;
+  private final PeerEstimates estimates;
   private final TreeMap<NodeId, PeerLink> links = new TreeMap<>();
   private final TreeSet<NodeId> live = new TreeSet<>();
+  /** The peers that are live only for the coordinator. */
+  private final TreeSet<NodeId> opening = new TreeSet<>();
   /** The live peers that are about to stop. */
   private final TreeSet<NodeId> stopping = new TreeSet<>();
   private final TreeMap<Long, Origin> origins = new TreeMap<>();
   /** Each message is encoded here and then copied. */
   private final ByteWriter scratch = new ByteWriter(1024);
   private Supplier<KnownDisks> disks = () -> KnownDisks.NONE;
+  private Consumer<NodeId> greeted = peer -> {};
   private ClusterView view;
   private long nextOrigin;
 
@@ -71,7 +81,7 @@ public final class PeerLinks implements Peers {
   private record Origin(NodeId node, int format, FrameSocket socket, Runnable demandKey) {}
 
   public PeerLinks(Vertx vertx, PeerHello hello, PeerSettings settings, ClusterKey key, NodeMemory memory,
-      PeerEvents machines, LoopTurn turn) {
+      PeerEvents machines, LoopTurn turn, PeerEstimates estimates) {
     this.key = key;
     this.vertx = vertx;
     var options = new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(2000);
@@ -82,6 +92,7 @@ public final class PeerLinks implements Peers {
     this.memory = memory;
     this.machines = machines;
     this.turn = turn;
+    this.estimates = estimates;
   }
 
   /**
@@ -102,7 +113,7 @@ public final class PeerLinks implements Peers {
         link.onMember(member, before != null && !before.isAlive(member.id()) && view.isAlive(member.id()));
       } else if (wanted) {
         links.put(member.id(),
-            new PeerLink(vertx, client, hello, settings, key, memory, machines, turn, this::written, member,
+            new PeerLink(vertx, client, hello, settings, key, memory, machines, turn, estimates, this::written, member,
                 () -> review(member.id())));
       }
       review(member.id());
@@ -114,14 +125,13 @@ public final class PeerLinks implements Peers {
   }
 
   /**
-   * The peers that gossip hears, but whose links have failed for some seconds. A hung disk explains silence too. Must
-   * be called every second.
+   * The peers that gossip hears, but whose links have failed for some seconds. Must be called every second.
    */
   public List<NodeId> unconnected() {
     return failing.look(view == null
         ? List.of()
         : view.members().stream().filter(it -> view.isAlive(it.id()) && links.containsKey(it.id())
-            && links.get(it.id()).fails() && !it.fitness().has(Fitness.Trouble.DISK_FAILING)).map(Member::digest)
+            && links.get(it.id()).fails()).map(Member::digest)
             .toList());
   }
 
@@ -161,17 +171,18 @@ public final class PeerLinks implements Peers {
   }
 
   /**
-   * Closes connections of lost nodes that hold memory. A node that lost its power ends neither its connection nor an
-   * incomplete message, whose memory would stay in use.
+   * Ends the incoming connections that are dead. A node that lost its power ends neither its connection nor an
+   * incomplete message, whose memory would stay in use. Must be called every second.
    *
    * <p>
-   * A connection without such memory remains, because a node that was only paused continues with it. A connection that
-   * still moves data remains too, because perhaps only gossip is lost. Must be called every second.
+   * A connection of format 5 brings pings, so it is dead if it brings no byte. One of a lost node ends sooner if it
+   * holds memory. It remains while it moves data, because perhaps only gossip is lost.
    */
   public void hangUp() {
     for (var origin : List.copyOf(origins.values())) {
-      if (origin.socket.isStuck() && isAway(origin.node)) {
-        origin.socket.close();
+      if ((origin.socket.isStuck() && isAway(origin.node))
+          || (origin.format > Format.FOURTH && origin.socket.quietMicros() > FORGOTTEN_MICROS)) {
+        origin.socket.abort();
       }
     }
   }
@@ -196,16 +207,38 @@ public final class PeerLinks implements Peers {
   }
 
   @Override
-  public void sendHeld() {
-    for (var link : links.values()) {
-      link.sendHeld();
+  public void sendBehind(NodeId to, PeerMessage message, LongConsumer undelivered) {
+    var link = links.get(to);
+    if (link == null || !link.sendBehind(message)) {
+      send(to, message, undelivered);
     }
+  }
+
+  @Override
+  public void onTick() {
+    long micros = FrameSocket.micros();
+    var now = turn.clock().now();
+    for (var link : links.values()) {
+      link.onTick(micros, now);
+    }
+    for (var origin : origins.values()) {
+      origin.socket.onTick(micros, now);
+    }
+  }
+
+  @Override
+  public boolean answersPings(NodeId peer) {
+    return live.contains(peer) && !links.get(peer).isSilent();
   }
 
   @Override
   public void answer(long origin, PeerMessage message) {
     var from = origins.get(origin);
-    if (from == null || from.socket.send(written(message, from.format))) {
+    if (from == null) {
+      return;
+    }
+    var bytes = written(message, from.format);
+    if ((isCopyOfSlots(message) && from.socket.sendBehind(bytes)) || from.socket.send(bytes)) {
       return;
     }
     switch (message) {
@@ -213,6 +246,12 @@ public final class PeerLinks implements Peers {
       case PeerMessage.Single single -> answerNoRoom(from, single);
       case PeerMessage.Notice other -> throw new IllegalArgumentException("not an answer");
     }
+  }
+
+  private static boolean isCopyOfSlots(PeerMessage answer) {
+    return answer instanceof PeerMessage.Together together
+        ? together.parts().stream().allMatch(PeerLinks::isCopyOfSlots)
+        : answer instanceof PeerMessage.Performed it && it.answer().content() instanceof SlotAnswer.Records;
   }
 
   /** Valid until the next call. */
@@ -240,6 +279,11 @@ public final class PeerLinks implements Peers {
     disks = stored;
   }
 
+  /** The listener gets each member whose link this loop accepts. */
+  public void onGreeted(Consumer<NodeId> listener) {
+    greeted = listener;
+  }
+
   /** What this node knows of the members, as an answer to another node. */
   State state() {
     return view == null
@@ -255,8 +299,7 @@ public final class PeerLinks implements Peers {
 
   /** Whether most members are away or silent. It is known seconds before gossip says so. */
   public boolean seemsCutOff() {
-    return 2 * (1 + live.stream().filter(peer -> links.get(peer).silentNanos() < SILENT_NANOS).count()) < links.size()
-        + 1;
+    return 2 * (1 + live.stream().filter(this::answersPings).count()) < links.size() + 1;
   }
 
   /** The number of peers that are connected and up. */
@@ -276,6 +319,9 @@ public final class PeerLinks implements Peers {
 
   long opened(NodeId node, int format, FrameSocket socket, Runnable demandKey) {
     origins.put(++nextOrigin, new Origin(node, format, socket, demandKey));
+    if (view == null || links.containsKey(node)) {
+      greeted.accept(node);
+    }
     return nextOrigin;
   }
 
@@ -287,6 +333,7 @@ public final class PeerLinks implements Peers {
     var link = links.get(peer);
     boolean isLive = link != null && link.isReady() && view.isAlive(peer);
     if (isLive && live.add(peer)) {
+      opening.remove(peer);
       machines.onPeerUp(peer);
     } else if (!isLive && live.remove(peer)) {
       machines.onPeerDown(peer);
@@ -294,7 +341,21 @@ public final class PeerLinks implements Peers {
         link.onDown();
       }
     }
+    reviewOpening(peer, link);
     reviewStopping(peer, isLive && view.isStopping(peer));
+  }
+
+  /** The requests that have waited are undelivered, and not lost. So they may be sent to another replica. */
+  private void reviewOpening(NodeId peer, PeerLink link) {
+    boolean isOpening = link != null && link.isOpening() && view.isAlive(peer) && !view.isStopping(peer);
+    if (isOpening && opening.add(peer)) {
+      machines.onPeerOpening(peer);
+    } else if (!isOpening && opening.remove(peer)) {
+      if (link != null) {
+        link.endOpening();
+      }
+      machines.onPeerDown(peer);
+    }
   }
 
   /**

@@ -71,7 +71,7 @@ final class LinkFixture implements AutoCloseable {
         pauseMillis, PeerTls.NONE);
     onLoop(() -> {
       links = new PeerLinks(vertx, new PeerHello("torc", SELF, Format.CURRENT), settings,
-          ClusterKey.none(Optional.empty()), memory, shell, turn);
+          ClusterKey.none(Optional.empty()), memory, shell, turn, shell.estimates());
       var pulse = new Pulse(turn::every, shell::onTick, () -> true);
       shell.connect(links, pulse);
       pulse.quicken();
@@ -118,6 +118,14 @@ final class LinkFixture implements AutoCloseable {
   /** Waits until incomplete messages of peers hold memory, or until none does. */
   void awaitUnfinished(boolean any) {
     await(() -> memory.fromPeers().heldBytes() > 0 == any, "unfinished messages");
+  }
+
+  /** Takes all memory for the messages of peers, until the share is closed. */
+  ByteBudget.Share occupyMemory() {
+    var share = memory.fromPeers().share(() -> {});
+    memory.fromPeers().share(() -> {}).become(1);
+    share.raise(2 * memory.fromPeers().limitBytes(), true);
+    return share;
   }
 
   /** Waits until publishers would have to pause, or until they need not. */

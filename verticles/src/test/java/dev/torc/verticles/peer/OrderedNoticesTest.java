@@ -25,7 +25,14 @@ class OrderedNoticesTest {
   private void sendOneAt(long nanos) {
     room.set(1);
     assertThat(notices.sendWaiting(link)).isTrue();
-    notices.dropIfStalled(nanos);
+    notices.dropIfStalled(nanos, 0);
+  }
+
+  @Test
+  void aFarPeerHasTheTimeToReachItsRate() {
+    assertThat(notices.send(NOTICE, link, 0)).isTrue();
+    notices.dropIfStalled(3 * SECOND, 300);
+    assertThat(notices.isEmpty()).isFalse();
   }
 
   @Test

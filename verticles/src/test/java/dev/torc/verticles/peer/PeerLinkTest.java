@@ -16,6 +16,8 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.LinkSignal;
+import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
@@ -28,6 +30,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -102,6 +105,83 @@ class PeerLinkTest {
     try (var node = new LinkFixture(server.getLocalPort(), LONG)) {
       assertRefused(LinkFixture.await(node.request(read())), Outcome.Reason.READ_LEVEL);
       assertRefused(LinkFixture.await(node.request(write(1))), Outcome.Reason.WRITE_LEVEL);
+    }
+  }
+
+  @Test
+  void aRequestWaitsForALinkThatIsBeingOpened() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG)) {
+      var outcome = node.request(read());
+      try (var peer = connected(node)) {
+        answer(peer);
+        assertThat(LinkFixture.await(outcome)).isInstanceOf(Outcome.Found.class);
+      }
+    }
+  }
+
+  @Test
+  void aWriteThatHasWaitedInVainIsRefusedAndNotUncertain() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG)) {
+      var outcome = node.request(write(1));
+      assertThat(outcome).isNotDone();
+      server.accept().close();
+      assertRefused(LinkFixture.await(outcome), Outcome.Reason.WRITE_LEVEL);
+    }
+  }
+
+  /** The peer reads nothing, so the node cannot end the connection behind its last byte. */
+  @Test
+  void aSilentLinkIsReplacedAndRequestsWaitForTheNewOne() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var silent = new RawPeer(server.accept())) {
+      welcome(silent);
+      node.awaitReady(1);
+      var lost = node.request(read());
+      IntStream.range(0, 200).forEach(i -> node.onLinks(links -> links.send(RawPeer.ID, message(i, 60 << 10))));
+      assertRefused(LinkFixture.await(lost), Outcome.Reason.READ_LEVEL);
+
+      var outcome = node.request(read());
+      try (var peer = connected(node)) {
+        answer(peer);
+        assertThat(LinkFixture.await(outcome)).isInstanceOf(Outcome.Found.class);
+      }
+    }
+  }
+
+  @Test
+  void aPeerOfFormatFourGetsARequestAsItsPing() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = new RawPeer(server.accept())) {
+      peer.receiveBytes();
+      peer.send(new PeerHello("torc", RawPeer.ID, Format.FOURTH).encode());
+      for (int i = 0; i < 2; i++) {
+        var ping = (PeerMessage.Perform) PeerCodec.decode(peer.receiveAny(), Format.FOURTH);
+        var refusal = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "another ring");
+        peer.send(PeerCodec.encode(new PeerMessage.Performed(ping.id(), 0, refusal), Format.FOURTH));
+      }
+      assertThat(node.ready()).isOne();
+    }
+  }
+
+  @Test
+  void aLargeValueWaitsInTheNodeWhileThePeerConfirmsNoChunk() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      node.request(write(900 << 10));
+      node.onLinks(links -> links.send(RawPeer.ID, message(0, 1)));
+      var first = Stream.generate(peer::receiveAny).filter(it -> LinkSignal.in(it, Format.CURRENT).isEmpty());
+      assertThat(first.map(PeerCodec::decode).findFirst()).containsInstanceOf(PeerMessage.Notice.class);
+      assertThat(peer.unfinishedBytes()).isBetween(1L, 64L << 10);
+    }
+  }
+
+  @Test
+  void requestsPassBackgroundWorkThatIsSmallerThanAChunk() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      node.onLinks(links -> {
+        LongStream.of(1, 2)
+            .forEach(
+                id -> links.sendBehind(RawPeer.ID, new PeerMessage.Forward(id, 0, 0, write(50 << 10)), lost -> {}));
+        return links.send(RawPeer.ID, new PeerMessage.Forward(3, 0, 0, write(1)));
+      });
+      assertThat(Stream.generate(peer::receiveSingle).limit(3).map(PeerMessage.Single::id)).containsExactly(3L, 1L, 2L);
     }
   }
 
@@ -183,7 +263,7 @@ class PeerLinkTest {
         }
         var atOnce = List.copyOf(undelivered);
         awaited.remove(2L);
-        links.sendHeld();
+        links.onTick();
         return List.of(atOnce, List.copyOf(undelivered));
       });
       assertThat(steps).containsExactly(List.of(4L), List.of(4L, 2L));
@@ -333,7 +413,7 @@ class PeerLinkTest {
     peer.receiveBytes();
     welcome(peer);
     node.awaitReady(1);
-    return peer;
+    return peer.showingLife();
   }
 
   private static void welcome(RawPeer peer) {
@@ -358,7 +438,8 @@ class PeerLinkTest {
     return Asked.read(Key.of(Bytes.of(key)), Level.QUORUM);
   }
 
+  /** At this level, a node that is no replica forwards the write. */
   private static Request.Write write(int sizeBytes) {
-    return Asked.write(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.QUORUM);
+    return Asked.write(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.EACH_QUORUM);
   }
 }

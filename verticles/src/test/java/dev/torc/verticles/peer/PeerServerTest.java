@@ -15,6 +15,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.LinkSignal;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.gossip.GossipCodec;
@@ -27,6 +28,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -199,6 +202,55 @@ class PeerServerTest {
       assertThat(answer.id()).isEqualTo(1);
       assertThat(answer.answer()).isInstanceOf(StoreAnswer.Merged.class);
       assertThat(client.ask("GET merged")).isEqualTo("'" + LARGE + "'");
+    }
+  }
+
+  @Test
+  void aPingIsAnsweredWithoutAStore() throws Exception {
+    try (var loop = new LinkFixture(1, 20_000); var peer = RawPeer.welcomedBy(loop.listen())) {
+      peer.signal(LinkSignal.PING);
+      assertThat(peer.receiveSignal()).isEqualTo(LinkSignal.PONG);
+      peer.send(LinkSignal.PING.encode(Format.FOURTH));
+      assertThat(LinkSignal.in(peer.receiveBytes(), Format.FOURTH)).contains(LinkSignal.PONG);
+    }
+  }
+
+  @Test
+  void anAnswerToNoPingEndsTheConnection() throws Exception {
+    try (var peer = RawPeer.welcomedBy(port())) {
+      peer.signal(LinkSignal.PONG);
+      assertThat(peer.isAtEnd()).isTrue();
+    }
+  }
+
+  @Test
+  void aNodeShowsLifeWhileAMessageArrivesSlowly() throws Exception {
+    try (var peer = RawPeer.to(port())) {
+      peer.send(new PeerHello("torc", RawPeer.ID, Format.CURRENT).encode());
+      peer.receiveBytes();
+      peer.sendRaw(new byte[] {0, 1, 0, 0, 0});
+      var signal = CompletableFuture.supplyAsync(peer::receiveSignal, Thread::startVirtualThread);
+      try (var client = node.connect()) {
+        for (int i = 0; i < 60_000 && !signal.isDone(); i++) {
+          peer.sendRaw(new byte[1]);
+          client.ask("PING");
+        }
+      }
+      assertThat(LinkFixture.await(signal)).isEqualTo(LinkSignal.ALIVE);
+    }
+  }
+
+  @Test
+  void aNodeShowsLifeWhileItWaitsForMemory() throws Exception {
+    try (var loop = new LinkFixture(1, 20_000); var peer = RawPeer.welcomedBy(loop.listen())) {
+      var others = loop.occupyMemory();
+      peer.outgoing.offer(PeerCodec.encode(perform(1, merge("half", LARGE))));
+      peer.sendNext();
+      peer.signal(LinkSignal.PING);
+      assertThat(Stream.generate(peer::receiveSignal).filter(LinkSignal.ALIVE::equals).limit(5)).hasSize(5);
+      others.close();
+      peer.signal(LinkSignal.PING);
+      assertThat(Stream.generate(peer::receiveSignal).anyMatch(LinkSignal.PONG::equals)).isTrue();
     }
   }
 

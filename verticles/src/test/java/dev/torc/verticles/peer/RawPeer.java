@@ -3,6 +3,7 @@ package dev.torc.verticles.peer;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.wire.LinkSignal;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.bytes.FrameAssembler;
@@ -15,8 +16,10 @@ import java.net.SocketException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
-/** The other end of a connection between nodes, controlled by the test. */
+/** The other end of a connection between nodes, controlled by the test. It answers pings while it reads. */
 final class RawPeer implements AutoCloseable {
   static final NodeId ID = new NodeId(99);
   static final int CHUNK = 64 << 10;
@@ -26,6 +29,7 @@ final class RawPeer implements AutoCloseable {
   private final FrameAssembler incoming = new FrameAssembler(CHUNK + 64, 64 << 20);
   private final Deque<byte[]> arrived = new ArrayDeque<>();
   private final Socket socket;
+  private final CountDownLatch ended = new CountDownLatch(1);
 
   RawPeer(Socket socket) throws IOException {
     this.socket = socket;
@@ -40,7 +44,27 @@ final class RawPeer implements AutoCloseable {
     var peer = to(port);
     peer.send(new PeerHello("torc", ID, Format.CURRENT).encode());
     PeerHello.decode(peer.receiveBytes());
-    return peer;
+    return peer.showingLife();
+  }
+
+  /** From now on its connection lives, however long the test reads nothing. */
+  RawPeer showingLife() {
+    Thread.ofVirtual().start(() -> {
+      try {
+        while (!ended.await(500, TimeUnit.MILLISECONDS)) {
+          signal(LinkSignal.ALIVE);
+        }
+      } catch (InterruptedException | UncheckedIOException closed) {
+        ended.countDown();
+      }
+    });
+    return this;
+  }
+
+  void signal(LinkSignal signal) {
+    var frames = new FrameQueue(CHUNK, CHUNK);
+    frames.offer(signal.encode(Format.CURRENT));
+    sendRaw(frames.next());
   }
 
   RawPeer send(PeerMessage... messages) {
@@ -69,7 +93,7 @@ final class RawPeer implements AutoCloseable {
     sendRaw(outgoing.next());
   }
 
-  void sendRaw(byte[] bytes) {
+  synchronized void sendRaw(byte[] bytes) {
     try {
       socket.getOutputStream().write(bytes);
     } catch (IOException failed) {
@@ -89,7 +113,29 @@ final class RawPeer implements AutoCloseable {
     return (PeerMessage.Together) receive();
   }
 
+  /** The next message that is no signal. */
   byte[] receiveBytes() {
+    while (true) {
+      var message = receiveAny();
+      var signal = LinkSignal.in(message, Format.CURRENT);
+      if (signal.isEmpty()) {
+        return message;
+      } else if (signal.get() == LinkSignal.PING) {
+        signal(LinkSignal.PONG);
+      }
+    }
+  }
+
+  LinkSignal receiveSignal() {
+    return LinkSignal.in(receiveAny(), Format.CURRENT).orElseThrow();
+  }
+
+  /** The bytes of large messages that have arrived in part. */
+  long unfinishedBytes() {
+    return incoming.unfinishedBytes();
+  }
+
+  byte[] receiveAny() {
     while (arrived.isEmpty()) {
       var bytes = read();
       if (bytes.length == 0) {
@@ -100,7 +146,17 @@ final class RawPeer implements AutoCloseable {
     return arrived.poll();
   }
 
-  boolean isAtEnd() { return arrived.isEmpty() && read().length == 0; }
+  /** Whether only signals come before the end. */
+  boolean isAtEnd() {
+    while (arrived.stream().allMatch(message -> LinkSignal.in(message, Format.CURRENT).isPresent())) {
+      var bytes = read();
+      if (bytes.length == 0) {
+        return true;
+      }
+      arrived.addAll(incoming.feed(bytes));
+    }
+    return false;
+  }
 
   private byte[] read() {
     try {
@@ -120,6 +176,7 @@ final class RawPeer implements AutoCloseable {
   }
 
   void hangUp() {
+    ended.countDown();
     try {
       socket.close();
     } catch (IOException failed) {

@@ -71,6 +71,9 @@ public final class FrameAssembler {
     return streamBytes;
   }
 
+  /** Whether a frame has begun and not ended. */
+  public boolean isWithinFrame() { return start < end; }
+
   private void append(byte[] bytes) {
     if (start == end) {
       pending = bytes;

@@ -16,8 +16,9 @@ import java.util.Deque;
  * until its last chunk has left.
  *
  * <p>
- * Large messages take turns. The receiver limits its unfinished messages, and closes the connection beyond that. So a
- * large message begins only when it fits into that limit beside those that have begun.
+ * Large messages take turns, each for the bytes of a whole chunk. The receiver limits its unfinished messages, and
+ * closes the connection beyond that. So a large message begins only when it fits into that limit beside those that have
+ * begun.
  *
  * <pre>
  * frame = length of the rest (4) kind (1) [stream (4)] bytes
@@ -44,6 +45,7 @@ public final class FrameQueue {
   private long begunBytes;
   private long largeBytes;
   private long smallBytes;
+  private long signalBytes;
   private int nextStream;
 
   /** @param limitBytes for all waiting messages together */
@@ -75,6 +77,25 @@ public final class FrameQueue {
       return false;
     }
     add(message);
+    return true;
+  }
+
+  /** The same, but small messages pass it, whatever its size is. */
+  public boolean offerAsLarge(ByteWriter message) {
+    if (!hasRoomFor(message.size())) {
+      return false;
+    }
+    addLarge(message);
+    return true;
+  }
+
+  /** The same for a signal of the connection. Signals have a limit of their own, so a full queue takes them. */
+  public boolean offerSignal(byte[] signal) {
+    if (signalBytes > limitBytes) {
+      return false;
+    }
+    signalBytes += ARRAY_BYTES + signal.length;
+    small.i32(signal.length + 1).u8(WHOLE).raw(signal, 0, signal.length);
     return true;
   }
 
@@ -116,9 +137,13 @@ public final class FrameQueue {
       smallBytes += length;
       small.i32(length + 1).u8(WHOLE).raw(message.buffer(), 0, length);
     } else {
-      largeBytes += length;
-      notBegun.add(new Stream(nextStream++, message.toArray()));
+      addLarge(message);
     }
+  }
+
+  private void addLarge(ByteWriter message) {
+    largeBytes += message.size();
+    notBegun.add(new Stream(nextStream++, message.toArray()));
   }
 
   public boolean hasRoomFor(int messageBytes) {
@@ -139,30 +164,44 @@ public final class FrameQueue {
   /** The bytes to send next: all small messages, and one chunk of the next large one. Empty if there is no message. */
   public byte[] next() {
     var next = new byte[1][];
-    next((bytes, length) -> next[0] = Arrays.copyOf(bytes, length));
+    cut(chunkBytes);
+    flush((bytes, length) -> next[0] = Arrays.copyOf(bytes, length));
     return next[0];
   }
 
-  /** The same without a copy. */
-  public void next(Outlet outlet) {
+  /** Puts a chunk of the next large message behind the small ones. Returns its length; 0 if there is none. */
+  public int cut(int maxBytes) {
     beginWhatFits();
-    if (!begun.isEmpty()) {
-      var stream = begun.poll();
-      int length = Math.min(chunkBytes, stream.message.length - stream.sent);
-      boolean last = stream.sent + length == stream.message.length;
-      small.i32(length + 5).u8(last ? LAST_CHUNK : CHUNK).i32(stream.id).raw(stream.message, stream.sent, length);
-      stream.sent += length;
-      if (last) {
-        begunBytes -= stream.message.length;
-        largeBytes -= stream.message.length;
-        if (stream.equals(awaited)) {
-          releaseBehind();
-        }
-      } else {
-        begun.add(stream);
-      }
+    if (begun.isEmpty() || maxBytes == 0) {
+      return 0;
     }
+    var stream = begun.peek();
+    int length = Math.min(Math.min(maxBytes, chunkBytes), stream.message.length - stream.sent);
+    boolean last = stream.sent + length == stream.message.length;
+    small.i32(length + 5).u8(last ? LAST_CHUNK : CHUNK).i32(stream.id).raw(stream.message, stream.sent, length);
+    stream.sent += length;
+    if (last) {
+      begun.remove();
+      begunBytes -= stream.message.length;
+      largeBytes -= stream.message.length;
+      if (stream.equals(awaited)) {
+        releaseBehind();
+      }
+    } else if (stream.sent % chunkBytes < length) {
+      begun.add(begun.remove());
+    }
+    return length;
+  }
+
+  /** The bytes that {@link #flush} would pass on. */
+  public int readyBytes() {
+    return small.size();
+  }
+
+  /** Passes on all small messages, and the chunks that were cut. */
+  public void flush(Outlet outlet) {
     smallBytes = 0;
+    signalBytes = 0;
     outlet.take(small.buffer(), small.size());
     small.clear();
   }
