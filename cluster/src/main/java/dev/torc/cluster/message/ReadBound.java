@@ -17,9 +17,10 @@ import java.util.Optional;
  *   without it; 0 if no number proves that
  * @param outlineAboveBytes the answer may omit larger values ({@link Outlines})
  * @param holder a replica that must answer, and that holds the answer before the client gets it ({@link ElementProof})
+ * @param isOfWrite whether the read is a step of a merged write
  */
 public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped,
-    int outlineAboveBytes, Optional<NodeId> holder) {
+    int outlineAboveBytes, Optional<NodeId> holder, boolean isOfWrite) {
   public static final long ANY_AGE = -1;
 
   /** One command has up to so many reads open. */
@@ -37,7 +38,7 @@ public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, 
   }
 
   public ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped) {
-    this(after, maxStaleMillis, latestOnly, provesReaped, Outlines.WHOLE, Optional.empty());
+    this(after, maxStaleMillis, latestOnly, provesReaped, Outlines.WHOLE, Optional.empty(), false);
   }
 
   /** For a read that follows no client's writes. Only the conflict rule of the key holds for it. */
@@ -47,16 +48,21 @@ public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, 
 
   /** The same bound with another context. */
   public ReadBound covering(Context context, int provenReapedBy) {
-    return new ReadBound(context, maxStaleMillis, latestOnly, provenReapedBy, outlineAboveBytes, holder);
+    return new ReadBound(context, maxStaleMillis, latestOnly, provenReapedBy, outlineAboveBytes, holder, isOfWrite);
   }
 
   public ReadBound heldBy(NodeId replica) {
-    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, outlineAboveBytes, Optional.of(replica));
+    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, outlineAboveBytes, Optional.of(replica),
+        isOfWrite);
+  }
+
+  public ReadBound ofWrite() {
+    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, outlineAboveBytes, holder, true);
   }
 
   /** The same bound with another threshold. */
   public ReadBound outlining(int aboveBytes) {
-    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, aboveBytes, holder);
+    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, aboveBytes, holder, isOfWrite);
   }
 
   /** The same for a reader that needs no value, and reads so many records. Smaller values save a repair one read. */

@@ -170,7 +170,8 @@ final class MergedCommands {
       var thresholds = run.thresholds(looks);
       var reads = looks.stream().map(look -> {
         var read = requests.read(look.key(), termsOf(look), look.selected(), by);
-        return read.with(read.bound().outlining(thresholds.applyAsInt(look)));
+        var bound = read.bound().outlining(thresholds.applyAsInt(look));
+        return read.with(command.onlyReads() ? bound : bound.ofWrite());
       }).toList();
       requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes));
     }

@@ -47,7 +47,8 @@ public final class ElementsCoordination extends CompositeCoordination {
       return;
     }
     var ids = new Selected.Ids(asked.writes().stream().map(ElementWrite::id).toList());
-    context.open(new Request.Read(asked.key(), asked.terms().at(readLevel()), asked.bound(), ids).withoutValues(),
+    context.open(
+        new Request.Read(asked.key(), asked.terms().at(readLevel()), asked.bound().ofWrite(), ids).withoutValues(),
         new ReplyTarget.Part(this, READ));
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.cluster.coordination.operation;
 
+import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Spent;
@@ -94,6 +95,16 @@ public abstract class Coordination {
     return ReplicaOrder.live(replicas, context) < majority
         ? WEAK_PATIENCE_MILLIS
         : Math.max(WEAK_PATIENCE_MILLIS + 1, leftMillis(context) / 2);
+  }
+
+  /**
+   * The same for the steps of a write. A lock lasts for a round trip to the other data centres, which a local level is
+   * there to avoid. The client's own ordered writes at that level are merged before their replies.
+   */
+  protected final long lockPatienceOfWriteMillis(Level level, PreferenceList replicas, EventContext context) {
+    boolean passes = level.isLocal() && !ReplicaOrder.needsMajority(level, replicas, context)
+        && 1_000 * context.estimates().farthestMillis(replicas.nodes()) > Remoteness.FIRST_STEP_MICROS;
+    return passes ? 0 : lockPatienceMillis(level, replicas, context);
   }
 
   /** Whether too few members are down to take the majority of any key. */

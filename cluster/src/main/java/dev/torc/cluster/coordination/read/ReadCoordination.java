@@ -261,8 +261,11 @@ public final class ReadCoordination extends Coordination {
   @Override
   public long lockPatienceMillis(EventContext context) {
     boolean isHalf = !read.level().isLocal() && 2 * answers.required() == replicas.owners();
-    return isHalf && order.live() == order.size()
-        ? Long.MAX_VALUE
+    if (isHalf && order.live() == order.size()) {
+      return Long.MAX_VALUE;
+    }
+    return read.bound().isOfWrite()
+        ? lockPatienceOfWriteMillis(read.level(), replicas, context)
         : lockPatienceMillis(read.level(), replicas, context);
   }
 

@@ -41,10 +41,12 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
   private int asked;
   private boolean isLocked;
   private final long startedAt;
+  private final boolean isIncrement;
 
   AskLenders(Request.Write write, Level level, ReplyTarget target, EventContext context) {
     super(target, write.terms().timeoutMillis());
     this.level = level;
+    this.isIncrement = write.content().isIncrement();
     this.startedAt = context.now().steadyMillis();
     this.replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
     var counting = level.isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
@@ -103,7 +105,9 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
 
   @Override
   public final long lockPatienceMillis(EventContext context) {
-    return lockPatienceMillis(level, replicas, context);
+    return isIncrement
+        ? lockPatienceMillis(level, replicas, context)
+        : lockPatienceOfWriteMillis(level, replicas, context);
   }
 
   @Override

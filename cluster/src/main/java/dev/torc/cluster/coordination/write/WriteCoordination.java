@@ -288,7 +288,9 @@ public final class WriteCoordination extends Coordination {
 
   @Override
   public long lockPatienceMillis(EventContext context) {
-    return lockPatienceMillis(write.level(), replicas, context);
+    return write.content().isIncrement()
+        ? lockPatienceMillis(write.level(), replicas, context)
+        : lockPatienceOfWriteMillis(write.level(), replicas, context);
   }
 
   @Override

@@ -33,6 +33,15 @@ class LocalQuorumTest {
     assertThat(cost.roundTrips()).isOne();
   }
 
+  @Test
+  void aPushDoesNotWaitForALockThatSpansTheDataCentres() {
+    wan.cost(0, "RPUSH q a b");
+    wan.pipe(wan.connect(0).at(Level.LOCAL_QUORUM), "RPOP q");
+    wan.pass(10);
+    var cost = wan.cost(0, reply -> wan.connect(0).at(Level.LOCAL_QUORUM).send("LPUSH q c", reply));
+    assertThat(cost.millis()).isLessThan(10);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void pushesGiveWayToThePopsOfTheOtherDataCentre(int node) {
@@ -56,7 +65,7 @@ class LocalQuorumTest {
   void pushesThatGiveWaySucceedIfTheOtherDataCentreFails() {
     IntStream.range(0, 8).forEach(i -> wan.client(wan.connect(0).at(Level.LOCAL_QUORUM), 20, turn -> "RPOP q"));
     var producer = wan.client(wan.connect(1).at(Level.LOCAL_QUORUM), 30, turn -> "LPUSH q job" + turn);
-    wan.passUntil(() -> !producer.millis.isEmpty() && producer.longestMillis() > 4 * ROUND_TRIP_MILLIS);
+    wan.passUntil(() -> !producer.millis.isEmpty() && producer.longestMillis() > 2 * ROUND_TRIP_MILLIS);
     wan.pass(500);
     for (int node = 0; node < 6; node += 2) {
       for (int other = 1; other < 6; other += 2) {
