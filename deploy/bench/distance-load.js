@@ -1,6 +1,7 @@
 // The clients of the benchmarks distance and layouts. Each place has its own, and none repeats a request.
 'use strict';
 const net = require('node:net');
+const { setImmediate: nextTurn } = require('node:timers/promises');
 const { findClients } = require('./load');
 const { nowSeconds, sleep } = require('./processes');
 
@@ -95,17 +96,23 @@ class Place {
   }
 }
 
-/** Calls `request` at random times and places, without waiting. Returns the ms of each place, and the errors. */
+/**
+ * Calls `request` at random times and places, without waiting. Returns the ms of each place, and the errors. The load
+ * continues until the measured requests have ended. Otherwise Redis may need a second for the last WAITAOF.
+ */
 async function arrive(places, request, { rate, seconds }) {
   const [millis, errors, open] = [places.map(() => []), [], []];
   const begin = nowSeconds() + LEAD_IN * seconds;
-  for (let due = nowSeconds(); due < begin + seconds; due -= Math.log(1 - Math.random()) / rate) {
-    if (due > nowSeconds()) {
-      await sleep(due - nowSeconds());
-    }
+  let measuring = 0;
+  for (let due = nowSeconds(); due < begin + seconds || measuring > 0; due -= Math.log(1 - Math.random()) / rate) {
+    // A load that is late must still read its replies.
+    await (due > nowSeconds() ? sleep(due - nowSeconds()) : nextTurn());
     const [index, sent] = [Math.floor(Math.random() * places.length), nowSeconds()];
-    open.push(request(places[index], index).then(
-      () => sent >= begin && millis[index].push(1000 * (nowSeconds() - sent)), error => errors.push(error)));
+    const counts = sent >= begin && due < begin + seconds;
+    measuring += counts ? 1 : 0;
+    open.push(request(places[index], index)
+      .then(() => counts && millis[index].push(1000 * (nowSeconds() - sent)), error => errors.push(error))
+      .then(() => measuring -= counts ? 1 : 0));
   }
   await Promise.all(open);
   return { millis, errors };

@@ -126,7 +126,7 @@ async function publish(part, table, cases, [torc, redis], options) {
     for (const test of tests) {
       const times = (server, percent) => PLACES
         .map(place => figure(roundTrips, test, server, `${place} p${percent} ms`))
-        .map(millis => millis.toFixed(millis < 10 ? 1 : 0)).join(', ');
+        .map(millis => Number.isNaN(millis) ? '-' : millis.toFixed(millis < 10 ? 1 : 0)).join(', ');
       shown.add({
         'round trips': roundTrips, request: LABELS[test], 'Torc, p50': times(torc, 50), 'Redis, p50': times(redis, 50),
         'Torc, p99': times(torc, 99), 'Redis, p99': times(redis, 99),
