@@ -68,9 +68,10 @@ public final class LinkWatch {
     }
     tickMicros = nowMicros;
     if (isPinging) {
+      estimates.onPingOpen(peer, isMeasuring ? nowMicros - pingMicros : 0);
       return nowMicros - heardMicros > DEAD_AFTER_MICROS ? Action.CLOSE : Action.NONE;
     }
-    if (nowMicros - pingMicros < PING_EVERY_MICROS && estimates.quietMillis(peer, now) < PROBE_AFTER_MILLIS) {
+    if (nowMicros - pingMicros < PING_EVERY_MICROS && Math.max(estimates.quietMillis(peer, now), estimates.delayMillis(peer, now)) < PROBE_AFTER_MILLIS) {
       return Action.NONE;
     }
     isPinging = true;

@@ -25,6 +25,8 @@ final class PeerEstimate {
   final RoundTrip steps = new RoundTrip();
   /** As an executor; null until it has failed a request. */
   Probation probation;
+  /** The time of the last ping, or the age of the open one if that is longer. */
+  long latestPingMicros;
   /** When its ledger or one of its executors has last answered. */
   long orderedAnswerAt = NEVER;
   /** A late vote adds one, and a vote in time takes one away. */

@@ -129,6 +129,25 @@ public final class PeerEstimates {
   /** The peer has answered a ping after this time. */
   public void onRoundTrip(NodeId peer, long micros) {
     of(peer).pings.onSample(micros);
+    of(peer).latestPingMicros = micros;
+  }
+
+  /** A ping has had no answer for this time. */
+  public void onPingOpen(NodeId peer, long micros) {
+    of(peer).latestPingMicros = Math.max(of(peer).latestPingMicros, micros);
+  }
+
+  /**
+   * For how long the node has been silent, or how much its latest ping exceeds two round trips. A link that has become
+   * long or congested delays each request, although its bytes arrive.
+   */
+  public long delayMillis(NodeId node, Moment now) {
+    return Math.max(silentMillis(node, now), of(node).latestPingMicros / 1_000 - 2 * of(node).distanceMillis());
+  }
+
+  /** The round trip at this moment, by the latest ping or by the wait for a byte. */
+  public long latestMillis(NodeId node, Moment now) {
+    return Math.max(quietMillis(node, now), of(node).latestPingMicros / 1_000);
   }
 
   /** The round-trip time of the network alone. It is 0 for this node, and before the first ping. */

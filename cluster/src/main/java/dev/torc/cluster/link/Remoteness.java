@@ -43,6 +43,11 @@ public final class Remoteness {
     return step;
   }
 
+  /** The longest time that this step stands for. */
+  public static long maxMillis(int step) {
+    return (long) (HYSTERESIS * (FIRST_STEP_MICROS << step)) / 1_000;
+  }
+
   private static int stepOf(double micros) {
     return Math.min(MAX_STEP, Long.SIZE - Long.numberOfLeadingZeros((long) micros / FIRST_STEP_MICROS));
   }

@@ -160,6 +160,12 @@ public sealed interface Request {
       }
     }
 
+    /** The same after an executor may have applied it. */
+    public Execute again() {
+      return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
+          sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack, passing);
+    }
+
     /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */
     public Execute passedOn(long millis) {
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),

@@ -174,7 +174,7 @@ final class Execution extends CompositeCoordination {
     triedSinceMillis += tookMillis;
     if (isAside) {
       contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
-    } else if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+    } else if (!lost.isEmpty() && !Routes.lags(request.anchor(), context) && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
       claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
       // If this executor dies, the requests of others must outlast its claim.
       long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
@@ -283,7 +283,7 @@ final class Execution extends CompositeCoordination {
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
-        && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context))) {
+        && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context) || (failures > 0 && Routes.lags(request.anchor(), context)))) {
       refuse(UNANSWERED, context);
     } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);
@@ -347,13 +347,14 @@ final class Execution extends CompositeCoordination {
 
   /** After a conflict. Returns whether the request has gone to another node. */
   boolean handsOver(EventContext context) {
-    if (mayBeApplied || isAside || request.passing() == Request.Passing.TWICE) {
+    if (isApplied || isAside || request.passing() == Request.Passing.TWICE) {
       return false;
     }
     var next = executor.routes().handOver(request, context);
     if (!next.equals(context.self())) {
       end(context);
-      context.open(new HandOverCoordination(request.passedOn(leftMillis(context)), next, executor.routes(), target()));
+      var passed = (mayBeApplied ? request.again() : request).passedOn(leftMillis(context));
+      context.open(new HandOverCoordination(passed, next, executor.routes(), mayBeApplied, target()));
     }
     return stage == Stage.ANSWERED;
   }

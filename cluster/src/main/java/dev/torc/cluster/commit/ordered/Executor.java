@@ -170,7 +170,7 @@ public final class Executor {
     var next = routes.handOver(request, context);
     return next.equals(context.self())
         ? new Execution(request, this, target)
-        : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, target);
+        : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, false, target);
   }
 
   /**

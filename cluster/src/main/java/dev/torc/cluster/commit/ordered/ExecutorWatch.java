@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.time.ByteTime;
@@ -14,12 +15,16 @@ import java.util.List;
 final class ExecutorWatch {
   /** A node that has not answered for so long, beyond its round trip, is passed over. */
   static final long SILENT_MILLIS = 200;
+  /** While a question is open, the node is judged so often in that time. */
+  private static final int LOOKS = 16;
 
   private final Coordination request;
   private final NodeId executor;
+  private final int anchor;
   private final long limitMillis;
-  private long dueMillis;
-  private long askedMillis;
+  private long lookMillis;
+  /** When the next question is due, or when the open one was sent. */
+  private long probeMillis;
   private boolean isProbing;
 
   /**
@@ -27,44 +32,54 @@ final class ExecutorWatch {
    *
    * @param limitMillis at least {@link #SILENT_MILLIS}
    */
-  ExecutorWatch(Coordination request, NodeId executor, long bytes, long limitMillis, EventContext context) {
+  ExecutorWatch(Coordination request, Request.Execute sent, NodeId executor, long limitMillis, EventContext context) {
+    this.anchor = sent.anchor();
     this.request = request;
     this.executor = executor;
     this.limitMillis = limitMillis;
-    lookAgain(ByteTime.millis(bytes), context);
+    probeMillis = context.now().steadyMillis() + probeAfterMillis(context) + ByteTime.millis(sent.work().bytes());
+    lookAt(probeMillis, context);
   }
 
   /** Whether the question to the ledger is open. */
   boolean isProbing() { return isProbing; }
 
-  void onAnswer() {
+  void onAnswer(EventContext context) {
     isProbing = false;
+    probeMillis = Math.max(context.now().steadyMillis(), probeMillis + probeAfterMillis(context));
   }
 
   boolean isSilent(EventContext context) {
     long now = context.now().steadyMillis();
-    if (now < dueMillis) {
+    if (now < lookMillis) {
       return false;
     }
-    long roundTripMillis = context.estimates().roundTripMillis(executor);
-    if (context.silentMillis(executor) >= limitMillis
-        || (isProbing && now - askedMillis >= limitMillis - SILENT_MILLIS / 2 + roundTripMillis
-            && context.estimates().sinceOrderedAnswerMillis(executor, context.now()) >= limitMillis
-                + roundTripMillis)) {
+    if (isOverdue(context) && !(Routes.lags(anchor, context) && Routes.isHeard(executor, context))) {
       return true;
     }
-    if (!isProbing) {
+    if (!isProbing && now >= probeMillis) {
       isProbing = true;
-      askedMillis = now;
+      probeMillis = now;
       context.ask(request, executor, new BatchStep.Await(List.of(), 0));
     }
-    lookAgain(0, context);
+    lookAt(isProbing ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
     return false;
   }
 
-  private void lookAgain(long moreMillis, EventContext context) {
-    long millis = SILENT_MILLIS / 2 + context.estimates().roundTripMillis(executor) + moreMillis;
-    dueMillis = context.now().steadyMillis() + millis;
-    context.lateAfter(request, millis);
+  private boolean isOverdue(EventContext context) {
+    var estimates = context.estimates();
+    long hangsAfterMillis = limitMillis + estimates.roundTripMillis(executor);
+    return estimates.delayMillis(executor, context.now()) >= limitMillis
+        || (isProbing && context.now().steadyMillis() - probeMillis >= hangsAfterMillis - SILENT_MILLIS / 2
+            && estimates.sinceOrderedAnswerMillis(executor, context.now()) >= hangsAfterMillis);
+  }
+
+  private long probeAfterMillis(EventContext context) {
+    return SILENT_MILLIS / 2 + context.estimates().roundTripMillis(executor);
+  }
+
+  private void lookAt(long steadyMillis, EventContext context) {
+    lookMillis = steadyMillis;
+    context.lateAfter(request, steadyMillis - context.now().steadyMillis());
   }
 }

@@ -14,7 +14,7 @@ import dev.torc.cluster.storage.StoreAnswer;
  * some nodes have passed over the first executor of an anchor. {@link Routes#handOver} says when and where to.
  *
  * <p>
- * This node never runs the request. So the client's node alone decides when it is sent a second time.
+ * This node does not run the request again. So the client's node alone decides when it is sent a second time.
  */
 final class HandOverCoordination extends Coordination {
   /** The client's node sends the request again, and then it is not passed on. */
@@ -27,21 +27,26 @@ final class HandOverCoordination extends Coordination {
   private final Request.Execute request;
   private final NodeId next;
   private final Routes routes;
+  private final boolean mayBeApplied;
   private ExecutorWatch watch;
 
-  /** @param request as the next node gets it */
-  HandOverCoordination(Request.Execute request, NodeId next, Routes routes, ReplyTarget target) {
+  /**
+   * @param request as the next node gets it
+   * @param mayBeApplied whether a batch of this node has it. Then only its result may reach the client's node
+   */
+  HandOverCoordination(Request.Execute request, NodeId next, Routes routes, boolean mayBeApplied, ReplyTarget target) {
     super(target, 2 * request.leftMillis());
     this.request = request;
     this.next = next;
     this.routes = routes;
+    this.mayBeApplied = mayBeApplied;
   }
 
   @Override
   public void start(EventContext context) {
     context.announce(Effect.Event.EXECUTION_DECLINED);
     context.forward(this, next, request);
-    watch = new ExecutorWatch(this, next, request.work().bytes(), ExecutorWatch.SILENT_MILLIS, context);
+    watch = new ExecutorWatch(this, request, next, ExecutorWatch.SILENT_MILLIS, context);
   }
 
   @Override
@@ -53,12 +58,12 @@ final class HandOverCoordination extends Coordination {
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    watch.onAnswer();
+    watch.onAnswer(context);
   }
 
   @Override
   public void onForwarded(Outcome outcome, EventContext context) {
-    boolean hasFailed = outcome instanceof Outcome.Uncertain
+    boolean hasFailed = outcome instanceof Outcome.Uncertain || (mayBeApplied && !(outcome instanceof Outcome.Executed))
         || (outcome instanceof Outcome.Refused it && it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK);
     routes.onHandedOver(!hasFailed, context.now());
     context.end(this);

@@ -291,7 +291,7 @@ public final class OrderedCoordination extends Coordination {
     } else {
       context.forward(this, executor, request);
       // Another executor would have to begin long work again.
-      watch = new ExecutorWatch(this, executor, work.bytes(),
+      watch = new ExecutorWatch(this, request, executor,
           isLong ? StagingCoordination.SILENT_MILLIS : ExecutorWatch.SILENT_MILLIS, context);
     }
   }
@@ -312,7 +312,7 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    watch.onAnswer();
+    watch.onAnswer(context);
   }
 
   /** It is not known whether the request or only a question was lost. */

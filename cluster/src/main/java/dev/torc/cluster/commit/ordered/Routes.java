@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.ordered;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -81,8 +82,31 @@ public final class Routes {
    * The first of the fittest owners of the anchor that answer. Any node can execute, so this one is the last choice.
    */
   NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
+    boolean lags = lags(anchor, context);
     return first(anchor,
-        node -> !passedOver.contains(node) && isTrusted(node, context), context);
+        node -> !passedOver.contains(node) && (lags ? isHeard(node, context) : isTrusted(node, context)), context);
+  }
+
+  /**
+   * Whether a majority of the owners is much farther from this node than its remoteness says. Then its own link has
+   * become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
+   */
+  static boolean lags(int anchor, EventContext context) {
+    long maxMillis = ExecutorWatch.SILENT_MILLIS / 2 + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
+    var replicas = context.ring().preferenceList(anchor);
+    int late = 0;
+    for (int i = 0; i < replicas.owners(); i++) {
+      var node = replicas.nodes().get(i);
+      late += !node.equals(context.self()) && context.isLive(node)
+          && context.estimates().latestMillis(node, context.now()) >= maxMillis ? 1 : 0;
+    }
+    return 2 * late > replicas.owners();
+  }
+
+  /** A node that lags gives its peers a quarter of a timeout. */
+  static boolean isHeard(NodeId node, EventContext context) {
+    return !node.equals(context.self()) && context.isLive(node)
+        && context.silentMillis(node) < context.config().timeoutMillis() / 4;
   }
 
   /** The nearest of the fittest owners. Among equally near ones it is this node, or else the first executor. */
@@ -140,6 +164,10 @@ public final class Routes {
    */
   NodeId handOver(Request.Execute request, EventContext context) {
     var self = context.self();
+    if (request.passing() == Request.Passing.ALLOWED && context.now().steadyMillis() < rivalUntilMillis
+        && lags(request.anchor(), context)) {
+      return first(request.anchor(), node -> isHeard(node, context), context);
+    }
     Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context);
     return switch (request.passing()) {
       case NEVER -> self;
@@ -179,7 +207,7 @@ public final class Routes {
   }
 
   private static boolean answers(NodeId node, EventContext context) {
-    return context.isLive(node) && context.silentMillis(node) < ExecutorWatch.SILENT_MILLIS;
+    return context.isLive(node) && context.estimates().delayMillis(node, context.now()) < ExecutorWatch.SILENT_MILLIS;
   }
 
   /** A node that stands in for an executor gets its votes, if that one works again. */
