@@ -7,7 +7,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 
 /** How long a thread was ready to run and had no core, as Linux counts it. */
-public final class RunQueue {
+final class RunQueue {
   /** Three numbers: the nanoseconds on a core, those in the run queue, and the time slices. */
   private static final File FIGURES = new File("/proc/thread-self/schedstat");
   private static final int MOST_BYTES = 64;
@@ -16,7 +16,7 @@ public final class RunQueue {
   private RunQueue() {}
 
   /** The sum for the calling thread; 0 if the system does not report it. */
-  public static long waitedNanos() {
+  static long waitedNanos() {
     if (!EXISTS) {
       return 0;
     }

@@ -3,9 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Loop;
-import dev.torc.cluster.time.CoreShortage;
 import dev.torc.cluster.time.Pulse;
-import dev.torc.engine.table.RunQueue;
 import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
@@ -20,13 +18,12 @@ import java.util.random.RandomGenerator;
  * sockets. A turn reads all sockets that are ready, and their requests leave together.
  */
 public final class LoopTurn implements Loop {
-  private static final long SAMPLE_EVERY_NANOS = 250_000_000;
+  
 
   private final Context context;
   private final NodeClock clock;
   private final ArrayDeque<Action> tasks = new ArrayDeque<>();
-  private final CoreShortage cores = new CoreShortage();
-  private long sampledNanos = SystemClock.nanos();
+  
   private boolean scheduled;
   private boolean finishing;
 
@@ -52,16 +49,6 @@ public final class LoopTurn implements Loop {
   @Override
   public long wallMicros() {
     return clock.wallMicros();
-  }
-
-  @Override
-  public boolean lacksCores() {
-    long now = nanos();
-    if (now - sampledNanos >= SAMPLE_EVERY_NANOS) {
-      sampledNanos = now;
-      cores.onTimes(SystemClock.threadCpuNanos(), RunQueue.waitedNanos());
-    }
-    return cores.isShort();
   }
 
   @Override

@@ -13,9 +13,6 @@ public interface Loop {
 
   RandomGenerator random();
 
-  /** Whether the loop has lately spent much of its time in the wait for a core. */
-  boolean lacksCores();
-
   /** Knows the command whose step the loop runs now. */
   CommandScope.Current scopes();
 

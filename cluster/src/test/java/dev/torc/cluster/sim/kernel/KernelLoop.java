@@ -43,10 +43,7 @@ public final class KernelLoop implements Loop {
     return 1_000 * wallMillis();
   }
 
-  @Override
-  public boolean lacksCores() {
-    return false;
-  }
+  
 
   @Override
   public RandomGenerator random() {
