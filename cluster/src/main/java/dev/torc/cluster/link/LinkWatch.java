@@ -71,7 +71,8 @@ public final class LinkWatch {
       estimates.onPingOpen(peer, isMeasuring ? nowMicros - pingMicros : 0);
       return nowMicros - heardMicros > DEAD_AFTER_MICROS ? Action.CLOSE : Action.NONE;
     }
-    if (nowMicros - pingMicros < PING_EVERY_MICROS && Math.max(estimates.quietMillis(peer, now), estimates.delayMillis(peer, now)) < PROBE_AFTER_MILLIS) {
+    if (nowMicros - pingMicros < PING_EVERY_MICROS
+        && Math.max(estimates.quietMillis(peer, now), estimates.delayMillis(peer, now)) < PROBE_AFTER_MILLIS) {
       return Action.NONE;
     }
     isPinging = true;

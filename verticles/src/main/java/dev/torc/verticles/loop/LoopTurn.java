@@ -18,12 +18,11 @@ import java.util.random.RandomGenerator;
  * sockets. A turn reads all sockets that are ready, and their requests leave together.
  */
 public final class LoopTurn implements Loop {
-  
 
   private final Context context;
   private final NodeClock clock;
   private final ArrayDeque<Action> tasks = new ArrayDeque<>();
-  
+
   private boolean scheduled;
   private boolean finishing;
 

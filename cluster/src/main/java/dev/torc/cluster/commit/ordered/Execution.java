@@ -174,7 +174,8 @@ final class Execution extends CompositeCoordination {
     triedSinceMillis += tookMillis;
     if (isAside) {
       contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
-    } else if (!lost.isEmpty() && !Routes.lags(request.anchor(), context) && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+    } else if (!lost.isEmpty() && !Routes.lags(request.anchor(), context)
+        && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
       claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
       // If this executor dies, the requests of others must outlast its claim.
       long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
@@ -283,7 +284,8 @@ final class Execution extends CompositeCoordination {
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
-        && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context) || (failures > 0 && Routes.lags(request.anchor(), context)))) {
+        && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
+            || (failures > 0 && Routes.lags(request.anchor(), context)))) {
       refuse(UNANSWERED, context);
     } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);

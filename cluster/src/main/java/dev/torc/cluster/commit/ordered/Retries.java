@@ -65,7 +65,8 @@ final class Retries {
       if (conflict.differs() && !repairs.containsKey(conflict.key()) && repairs.size() < MOST_REPAIRS) {
         var replicas = RepairCoordination.participants(executor.place(conflict.key(), context), withUnfit, context);
         repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), replicas, new LinkedHashSet<>()));
-        context.open(new RepairCoordination(conflict.key(), replicas, context.config().maxTimeoutMillis(), (equal, later) -> onRepaired(conflict.key())));
+        context.open(new RepairCoordination(conflict.key(), replicas, context.config().maxTimeoutMillis(),
+            (equal, later) -> onRepaired(conflict.key())));
       }
     }
   }

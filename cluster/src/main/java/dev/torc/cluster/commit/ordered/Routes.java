@@ -92,7 +92,8 @@ public final class Routes {
    * become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
    */
   static boolean lags(int anchor, EventContext context) {
-    long maxMillis = ExecutorWatch.SILENT_MILLIS / 2 + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
+    long maxMillis = ExecutorWatch.SILENT_MILLIS / 2
+        + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
     var replicas = context.ring().preferenceList(anchor);
     int late = 0;
     for (int i = 0; i < replicas.owners(); i++) {
@@ -127,7 +128,7 @@ public final class Routes {
   private static boolean isBetter(NodeId node, NodeId other, int anchor, EventContext context) {
     var fitness = context.fitness(node);
     var others = context.fitness(other);
-    
+
     if (fitness.unfitness() != others.unfitness()) {
       return fitness.unfitness() < others.unfitness();
     }

@@ -43,8 +43,6 @@ public final class KernelLoop implements Loop {
     return 1_000 * wallMillis();
   }
 
-  
-
   @Override
   public RandomGenerator random() {
     return random;
