@@ -587,6 +587,7 @@ public final class ReadCoordination extends Coordination {
   private void repairBeforeAnswer(EventContext context) {
     if (Outlines.isWhole(merged)) {
       context.announce(Event.REPAIRED_BEFORE_ANSWER);
+      allowFor(merged.valueBytes(), read.terms(), context.config());
       repairAllBehind(context);
       return;
     }
