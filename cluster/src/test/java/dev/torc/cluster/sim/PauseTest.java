@@ -38,7 +38,7 @@ class PauseTest {
 
   /** Beside a link that loses little, two nodes may choose different executors for seconds, and wait for up to 1 s. */
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = {"LOSSY", "FAR"})
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LOSSY")
   void noRequestWaitsForHalfASecond(Sickness sickness) {
     var cluster = new SimCluster(kernel, SimConfig.calm(3, SimConfig.Sync.ALWAYS, NOTICE_MILLIS), new Mutant() {
       @Override

@@ -39,8 +39,14 @@ final class SimLink {
 
   boolean isOpen() { return watch != null; }
 
+  /** The hello gives an estimate its first sample, before the peer counts as up. */
   void open() {
-    watch = new LinkWatch(peer.id(), loop.coordinator().estimates(), micros());
+    var estimates = loop.coordinator().estimates();
+    if (estimates.distanceMicros(peer.id()) == 0) {
+      long millis = network.delayMillis(node.index(), peer.index()) + network.delayMillis(peer.index(), node.index());
+      estimates.onRoundTrip(peer.id(), 1_000 * Math.max(1, millis));
+    }
+    watch = new LinkWatch(peer.id(), estimates, micros());
     usedMillis = kernel.now();
     node.onLinkUp(loop, peer);
   }

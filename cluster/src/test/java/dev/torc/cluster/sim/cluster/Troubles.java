@@ -10,7 +10,7 @@ import java.util.TreeSet;
 /** Notes what must not happen on a healthy network, however slow it is. */
 public final class Troubles {
   private static final long SAMPLE_MILLIS = 100;
-  private static final List<Effect.Event> EVENTS = List.of(Effect.Event.BATCH_RECOVERED, Effect.Event.STRONG_HANDED_ON,
+  private static final List<Effect.Event> EVENTS = List.of(Effect.Event.BATCH_RECOVERED,
       Effect.Event.BATCH_ABORTED_UNANSWERED, Effect.Event.REFUSED_LATE);
 
   private final SimCluster cluster;
@@ -31,6 +31,12 @@ public final class Troubles {
     var found = new ArrayList<>(seen);
     EVENTS.stream().filter(cluster.counts()::containsKey)
         .forEach(event -> found.add(cluster.counts().get(event) + " " + event));
+    // An executor declines requests while gossip spreads its remoteness or saturation. They are handed on too.
+    int passedOver = cluster.counts().getOrDefault(Effect.Event.STRONG_HANDED_ON, 0)
+        - cluster.counts().getOrDefault(Effect.Event.EXECUTION_DECLINED, 0);
+    if (passedOver > 0) {
+      found.add(passedOver + " executors were passed over");
+    }
     if (cluster.costs().closedLinks() > 0) {
       found.add(cluster.costs().closedLinks() + " closed links");
     }

@@ -94,7 +94,7 @@ public enum Invariant {
   COUNTERS_ARE_RIGHT,
   /** After all faults end, each request succeeds. */
   RECOVERS,
-  /** A healthy network causes no hint, recovery, unfit node, closed link or change of executor, however slow it is. */
+  /** A healthy network causes no hint, recovery, unfit node, closed link or silent executor, however slow it is. */
   DISTANCE_IS_NO_FAULT,
   /** After all faults end, replicas become equal without any request. */
   REPLICAS_CONVERGE,

@@ -198,6 +198,9 @@ class Wan extends Schedule {
   /** What must not happen on a healthy network, however slow it is. */
   List<String> troubles() {
     var found = new ArrayList<>(troubles.found());
+    if (count(Effect.Event.STRONG_HANDED_ON) > 0) {
+      found.add(count(Effect.Event.STRONG_HANDED_ON) + " requests changed their executor");
+    }
     clients.forEach(client -> client.errors().stream().limit(1).forEach(error -> found.add(error.text())));
     cluster.violations().found().forEach((invariant, first) -> found.add(invariant + " " + first));
     return found;
