@@ -2,6 +2,7 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.ordered.BatchWindow;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
@@ -24,6 +25,7 @@ import dev.torc.verticles.time.NodeClock;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -69,6 +71,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     this.isAwaited = coordinator::isAwaited;
     coordinator.reportTimes(waiting::onSpent);
     coordinator.reportWaits(waiting::onWait);
+    coordinator.executor().window()
+        .setTimer(task -> turn.after(TimeUnit.MILLISECONDS.toNanos(BatchWindow.LINGER_MILLIS), () -> {
+          task.run();
+          perform(List::of);
+        }));
     this.turn = turn;
     this.clock = turn.clock();
     this.requested = clock.now();

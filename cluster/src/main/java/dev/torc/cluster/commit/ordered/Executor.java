@@ -130,6 +130,10 @@ public final class Executor {
     return scriptRequestMillis;
   }
 
+  public BatchWindow window() {
+    return window;
+  }
+
   public Routes routes() {
     return routes;
   }
@@ -589,6 +593,7 @@ public final class Executor {
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
 
+    window.onCommitted(draft.jobs.size() + waiting.size());
     cache.onCommitted(draft.keys);
     learnFence(votes, false, context);
     retries.onPassed(votes, context);

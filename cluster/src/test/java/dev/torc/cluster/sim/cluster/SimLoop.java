@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.ordered.BatchWindow;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.sim.kernel.KernelLoop;
@@ -35,6 +36,10 @@ final class SimLoop implements Executor {
     var config = node.cluster().coordinatorConfig();
     this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen(),
         config.timeoutMillis(), coordinator::farthestMillis);
+    coordinator.executor().window().setTimer(task -> kernel.after(BatchWindow.LINGER_MILLIS, () -> execute(() -> {
+      task.run();
+      afterEvent();
+    })));
     this.links = new SimLink[node.cluster().nodes().size()];
   }
 
