@@ -22,14 +22,16 @@ public final class BatchWindow {
   public static final long LINGER_MILLIS = 1;
   /** Fewer requests of a batch and behind it are no queue. */
   private static final int MIN_QUEUED = 4;
-  private static final int MIN_BATCHES = 1;
+  
   private static final int MAX_BATCHES = 256;
   private static final long BATCH_EVERY_MICROS = 500;
+  /** A busy machine alone adds so much to a ping. */
+  private static final long NOISE_MICROS = 1_000;
   /** So many waiting requests make a batch of a good size. */
   private static final int ENOUGH_REQUESTS = 32;
 
   private int open;
-  private int limit = MIN_BATCHES;
+  private int limit = 1;
   /** Batches may hang, so one more round begins after each tick. */
   private boolean hasTicked;
   /** The executor lingers until so many requests wait; 0 if it does not linger. */
@@ -46,7 +48,7 @@ public final class BatchWindow {
     var distances = new long[replicas.size()];
     Arrays.setAll(distances, i -> context.estimates().distanceMicros(replicas.get(i)));
     Arrays.sort(distances);
-    limit = (int) Math.min(MAX_BATCHES, MIN_BATCHES + distances[distances.length / 2] / BATCH_EVERY_MICROS);
+    limit = Math.clamp(1 + (distances[distances.length / 2] - NOISE_MICROS) / BATCH_EVERY_MICROS, 1, MAX_BATCHES);
     open++;
     hasTicked = false;
     expected = 0;
@@ -69,10 +71,13 @@ public final class BatchWindow {
     hasTicked = true;
   }
 
-  boolean isFull() { return open >= limit; }
+  /** Whether a further request would have no place if each waiting one had a batch of its own. */
+  boolean hasQueue(int waiting) {
+    return open + waiting >= limit;
+  }
 
   /** Whether the next round of writes must wait. */
   boolean holdsBack(int waiting) {
-    return waiting < (isFull() && !hasTicked ? ENOUGH_REQUESTS : expected);
+    return waiting < (open >= limit && !hasTicked ? ENOUGH_REQUESTS : expected);
   }
 }

@@ -193,7 +193,7 @@ public final class Executor {
     }
     byId.put(execution.request.id(), execution);
     context.announce(Effect.Event.STRONG);
-    routes.onArrived(execution.request, window.isFull(), context.now());
+    routes.onArrived(execution.request, window.hasQueue(waiting.size()), context.now());
     if (execution.gathers(context)) {
       return;
     }

@@ -229,7 +229,7 @@ public final class Routes {
         .anyMatch(node -> context.isLive(node) && rank.applyAsInt(node) < own);
   }
 
-  /** @param isQueued whether the request, which runs here, must wait for batches with other keys */
+  /** @param isQueued whether the request, which runs here, has found a queue */
   void onArrived(Request.Execute request, boolean isQueued, Moment now) {
     if (request.sending() != Request.Sending.NEARBY) {
       arrived[Fitness.quarterOf(request.anchor())]++;
