@@ -221,6 +221,9 @@ public final class Routes {
   /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */
   public static boolean declines(Request.Execute request, EventContext context) {
     int anchor = request.anchor();
+    if (request.mayBeGivenBack() && lags(anchor, context)) {
+      return true;
+    }
     ToIntFunction<NodeId> rank = node -> request.sending() == Request.Sending.NEARBY
         ? context.fitness(node).unfitness()
         : reluctance(node, anchor, context);
