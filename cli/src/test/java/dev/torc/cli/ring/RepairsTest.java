@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RepairsTest {
@@ -73,7 +74,9 @@ class RepairsTest {
     var n2 = example(2, "33.3", 60127, 7_969_178, 166, "phi=0.0,compared_s=7");
     var n3 = example(3, "33.4", 0, 574_566, 3, "phi=0.0,compared_s=9");
     var page = Files.readString(Path.of("..", "docs", "operate", "operations.md"));
-    assertThat(page).contains(RingTable.render(RingView.parse(info("n1", "no", n1, n2, n3))));
+    var views = Stream.of("n1\nsync_us:1100", "n2\nsync_us:900", "n3\nsync_us:1400")
+        .map(name -> RingView.parse(info(name, "no", n1, n2, n3))).toList();
+    assertThat(page).contains(RingTable.render(views, false));
     var catchingUp = info("n3", "16384 of 16384 slots left after 2 s, 2601 records so far", n1, n2, n3);
     assertThat(page).contains(repairs(info("n1", "no", n1, n2, n3), catchingUp).lines());
   }

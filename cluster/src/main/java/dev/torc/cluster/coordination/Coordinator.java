@@ -513,8 +513,8 @@ public final class Coordinator {
       event.onWait(call.operation());
       var wait = new LockWait(call, locked, patienceMillis, event,
           (answer, later) -> onAnswer(call.id(), answer, (CoordinatorEvent) later));
-      // A request may wait at each of its replicas, so the waits have a limit of their own.
-      if (open() - maxOperations() < config.maxOpen() / 2) {
+      // A request may wait at each of its replicas, so the waits count too.
+      if (!isFull()) {
         event.open(wait);
       } else {
         wait.onTimeout(event);

@@ -57,7 +57,7 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public void write(Request.Write write, ReplyTarget target) {
     if (coordinator.paused.takes(write, this)) {
-      pause(write, later -> start(write, target, later));
+      pause(write, target, later -> start(write, target, later));
     } else {
       start(write, target, this);
     }
@@ -69,8 +69,8 @@ final class CoordinatorEvent implements EventContext {
     }
   }
 
-  private void pause(Request.Write write, Consumer<EventContext> start) {
-    coordinator.paused.add(write, later -> {
+  private void pause(Request.Write write, ReplyTarget target, Consumer<EventContext> start) {
+    coordinator.paused.add(write, target, later -> {
       coordinator.letEarlierWritesStart(write, later);
       start.accept(later);
     }, this);
@@ -79,7 +79,7 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public void writeAt(NodeId replica, Request.Write write, ReplyTarget target) {
     if (replica.equals(coordinator.self) && coordinator.paused.takes(write, this)) {
-      pause(write, later -> later.openHere(write, target));
+      pause(write, target, later -> later.openHere(write, target));
     } else if (replica.equals(coordinator.self)) {
       openHere(write, target);
     } else {

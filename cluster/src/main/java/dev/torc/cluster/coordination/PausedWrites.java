@@ -6,6 +6,7 @@ import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -24,11 +25,14 @@ import java.util.function.Consumer;
  */
 final class PausedWrites {
   /** The writes get the first of so many parts of a period. */
-  private static final int PARTS = 3;
+  private static final int PARTS = 4;
   /** A failed batch, a repair and the next batch fit into the pause of a period with so many round trips. */
   private static final int ROUND_TRIPS = 8;
   /** With the syncs and the ticks of near replicas. */
   private static final long MIN_ROUND_TRIP_MILLIS = 10;
+
+  private static final Outcome OVERDUE = new Outcome.Refused(Outcome.Reason.BUSY,
+      "this node was paused while the write waited; nothing was applied");
 
   private final ContendedWrites contended;
   private final Map<Key, Pause> pauses = new LinkedHashMap<>();
@@ -55,12 +59,12 @@ final class PausedWrites {
   }
 
   /** @param start is called at the end of the pause, in the order of the writes */
-  void add(Request.Write write, Consumer<EventContext> start, EventContext context) {
+  void add(Request.Write write, ReplyTarget target, Consumer<EventContext> start, EventContext context) {
     if (!pauses.containsKey(write.key())) {
       pauses.put(write.key(), new Pause(write));
       context.open(pauses.get(write.key()));
     }
-    pauses.get(write.key()).starts.add(start);
+    pauses.get(write.key()).starts.add(new Paused(target, start));
     waiting++;
   }
 
@@ -76,9 +80,11 @@ final class PausedWrites {
     return passedMillis <= periodMillis / PARTS ? 0 : periodMillis - passedMillis;
   }
 
+  private record Paused(ReplyTarget target, Consumer<EventContext> start) {}
+
   private final class Pause extends CompositeCoordination {
     private final Request.Write first;
-    private final List<Consumer<EventContext>> starts = new ArrayList<>();
+    private final List<Paused> starts = new ArrayList<>();
 
     private Pause(Request.Write first) {
       super(new ReplyTarget.None());
@@ -95,7 +101,12 @@ final class PausedWrites {
       context.end(this);
       pauses.remove(first.key());
       waiting -= starts.size();
-      starts.forEach(start -> start.accept(context));
+      if (context.now().steadyMillis() < endsAtMillis()) {
+        starts.forEach(it -> it.start.accept(context));
+      } else {
+        // This node was frozen. The clients may have written newer values through other nodes.
+        starts.forEach(it -> context.reply(it.target, OVERDUE));
+      }
     }
   }
 }

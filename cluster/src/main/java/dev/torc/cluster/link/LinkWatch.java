@@ -39,11 +39,17 @@ public final class LinkWatch {
     this.pingMicros = nowMicros - PING_EVERY_MICROS;
     this.heardMicros = nowMicros;
     this.tickMicros = nowMicros;
+    onReceiving(0);
   }
 
   public void onBytes(long nowMicros) {
     heardMicros = nowMicros;
     estimates.onBytes(peer, nowMicros / 1_000);
+  }
+
+  /** So many bytes of unfinished messages have arrived. */
+  public void onReceiving(long bytes) {
+    estimates.onReceiving(peer, bytes);
   }
 
   /** This node does not read the link, because it waits for memory. */

@@ -27,6 +27,8 @@ final class PeerEstimate {
   Probation probation;
   /** The time of the last ping, or the age of the open one if that is longer. */
   long latestPingMicros;
+  /** Of its answers that have not arrived whole. */
+  long receivingBytes;
   /** When its ledger or one of its executors has last answered. */
   long orderedAnswerAt = NEVER;
   /** A late vote adds one, and a vote in time takes one away. */
@@ -131,7 +133,7 @@ final class PeerEstimate {
 
   /** The time of the large values that a request has shared the link with. */
   long transferMillis(long askedAt) {
-    return ByteTime.millis(openBytes + (askedAt <= transferredAt ? transferredBytes : 0));
+    return ByteTime.millis(openBytes + receivingBytes + (askedAt <= transferredAt ? transferredBytes : 0));
   }
 
   // Whether it is slow.

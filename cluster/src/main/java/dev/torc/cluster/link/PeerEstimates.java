@@ -126,6 +126,15 @@ public final class PeerEstimates {
     of(peer).onBytes(steadyMillis);
   }
 
+  void onReceiving(NodeId peer, long unfinishedBytes) {
+    of(peer).receivingBytes = unfinishedBytes;
+  }
+
+  /** How much of the node's large answers has arrived so far. */
+  public long receivingBytes(NodeId node) {
+    return of(node).receivingBytes;
+  }
+
   /** The peer has answered a ping after this time. */
   public void onRoundTrip(NodeId peer, long micros) {
     of(peer).pings.onSample(micros);

@@ -160,10 +160,11 @@ public sealed interface Request {
       }
     }
 
-    /** The same after an executor may have applied it. */
+    /** The same after an executor may have applied it. One that ran nearby can now reach its anchor only from there. */
     public Execute again() {
+      boolean mayPass = sending == Sending.NEARBY && mayTakeLonger && levels.isMajority() && !keys.isEmpty();
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
-          sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack, passing);
+          sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack, mayPass ? Passing.ALLOWED : passing);
     }
 
     /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */

@@ -159,6 +159,10 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
       if (left.isEmpty()) {
         return false;
       }
+      if (level.isLocal()
+          && centerSizes.keySet().stream().anyMatch(center -> !center.equals(lost.center) && countIn(center, owners) == 0)) {
+        return false;
+      }
       if (level.isLocal() || Level.EACH_QUORUM.equals(level)) {
         boolean hasNoClients = level.isLocal() && sizes.get(domain).equals(centerSizes.get(lost.center));
         return hasNoClients || countIn(lost.center, left) >= level.required(countIn(lost.center, owners));

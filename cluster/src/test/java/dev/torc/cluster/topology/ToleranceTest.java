@@ -35,6 +35,11 @@ class ToleranceTest {
   }
 
   @Test
+  void aLocalLevelNeedsReplicasInEachRemainingDataCenter() {
+    assertThat(of("a/1 a/2 b/3 b/4 c/5 c/6", Copies.spread(3), LOCAL_QUORUM).dataCenters().plain()).isEmpty();
+  }
+
+  @Test
   void eachOfThreeZonesOrDataCentersCanBeLost() {
     assertThat(of("d/a d/b d/c", Copies.spread(3), SLOPPY).lines()).containsExactly(CAN_LOSE + "any one zone.");
     var regions = of("a/z b/z c/z", Copies.spread(3), SLOPPY);

@@ -109,7 +109,7 @@ public final class CommandRunner implements CommandHandler {
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());
     this.messages = new PubSubCommands(vertx, node.clients(), node.shared(), node.memory().published());
     this.scripts = new ScriptCommands(this, keys, node, interpreter, shell, context);
-    this.settings = new SettingWaits(node, context, shell, scripts::readStored);
+    this.settings = new SettingWaits(node, context, shell::isLive, scripts::readStored);
   }
 
   /** Called once a second on one event loop of the node. */

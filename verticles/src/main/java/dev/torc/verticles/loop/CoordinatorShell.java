@@ -214,11 +214,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     return coordinator.isLive(node);
   }
 
-  /** As {@link Peers#answersPings}. */
-  public boolean answersPings(NodeId peer) {
-    return peers.answersPings(peer);
-  }
-
   public void onFitness(NodeId node, Fitness fitness) {
     coordinator.onFitness(node, fitness);
   }

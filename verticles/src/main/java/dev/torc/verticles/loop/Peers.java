@@ -52,11 +52,6 @@ public interface Peers {
   /** Sends pings and the parts that have room by now, and gives up those that are no longer awaited. */
   default void onTick() {}
 
-  /** Whether the peer is live, and its link is not silent. */
-  default boolean answersPings(NodeId peer) {
-    return true;
-  }
-
   /** Answers on the connection on which a request came. If that has ended, the answer is dropped. */
   void answer(long origin, PeerMessage message);
 }

@@ -394,6 +394,9 @@ final class FrameSocket {
           onMessage.accept(message);
         }
       }
+      if (watch != null) {
+        watch.onReceiving(incoming.unfinishedBytes());
+      }
       if (incoming.isWithinFrame()) {
         showLife(heardMicros);
       }

@@ -226,8 +226,7 @@ public final class PeerLinks implements Peers {
     }
   }
 
-  @Override
-  public boolean answersPings(NodeId peer) {
+  private boolean answersPings(NodeId peer) {
     return live.contains(peer) && !links.get(peer).isSilent();
   }
 

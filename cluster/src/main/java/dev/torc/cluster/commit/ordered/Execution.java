@@ -284,7 +284,7 @@ final class Execution extends CompositeCoordination {
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
-        && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
+        && (isOverdue(context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
             || (failures > 0 && Routes.lags(request.anchor(), context)))) {
       refuse(UNANSWERED, context);
     } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
@@ -292,10 +292,12 @@ final class Execution extends CompositeCoordination {
     }
   }
 
-  /** Whether half of the time has passed in waits that another executor may not have. */
-  private boolean isOverdue(long timeoutMillis, EventContext context) {
+  /** Whether half of its time has passed in waits that another executor may not have. The last timeout is for that one. */
+  private boolean isOverdue(EventContext context) {
+    long timeoutMillis = context.config().timeoutMillis();
+    long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis), request.leftMillis() - timeoutMillis);
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
-    return waitedMillis > timeoutMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
+    return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
         && !hasMetLongScript;
   }
 
@@ -352,11 +354,12 @@ final class Execution extends CompositeCoordination {
     if (isApplied || isAside || request.passing() == Request.Passing.TWICE) {
       return false;
     }
-    var next = executor.routes().handOver(request, context);
+    var passed = mayBeApplied ? request.again() : request;
+    var next = executor.routes().handOver(passed, context);
     if (!next.equals(context.self())) {
       end(context);
-      var passed = (mayBeApplied ? request.again() : request).passedOn(leftMillis(context));
-      context.open(new HandOverCoordination(passed, next, executor.routes(), mayBeApplied, target()));
+      
+      context.open(new HandOverCoordination(passed.passedOn(leftMillis(context)), next, executor.routes(), mayBeApplied, target()));
     }
     return stage == Stage.ANSWERED;
   }

@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.ordered;
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.commit.execution.RecordReply;
 import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -17,6 +18,7 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -193,21 +195,24 @@ public final class OrderedCoordination extends Coordination {
       refuse(refusal.get(), context);
       return;
     }
-    allowFor(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), terms, context.config());
-    if (terms.timeoutMillis() == 0 && once == null) {
-      var config = context.config();
-      allowUpTo(Math.min(timeoutMillis(config) + (TIMEOUTS - 1) * config.timeoutMillis(), config.maxTimeoutMillis()),
-          config);
-    }
+    allowForBytes(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), context.config());
     takeId(context);
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
     if (sending.isAgain()
-        || (!keys.isEmpty() && (noted.isPresent() || (!onlyReads && routes.usesAnchors(context.now()))))) {
+        || (!keys.isEmpty() && (noted.isPresent() || (!onlyReads && (routes.usesAnchors(context.now()) || Routes.lags(anchor, context)))))) {
       send(context);
     } else {
       sendNearby(context);
+    }
+  }
+
+  /** A timeout of the client stays as it is. */
+  private void allowForBytes(long bytes, CoordinatorConfig config) {
+    if (terms.timeoutMillis() == 0) {
+      long timeouts = once == null ? TIMEOUTS : 1;
+      allowUpTo(Math.min(timeouts * config.timeoutMillis() + ByteTime.millis(bytes), config.maxTimeoutMillis()), config);
     }
   }
 
@@ -393,7 +398,7 @@ public final class OrderedCoordination extends Coordination {
   private void prolong(Outcome.LacksTime lack, EventContext context) {
 
     isProlonged = true;
-    allowFor(lack.bytes(), context.config());
+    allowForBytes(lack.bytes(), context.config());
     isLong = lack.equals(Outcome.LacksTime.FOR_SCRIPT);
     if (isLong) {
       isNearby &= keys.isEmpty();

@@ -82,8 +82,7 @@ final class Retries {
     if (!differing.isEmpty()) {
       behind = behind.afterDifference(votes.differing.contains(context.self()) ? List.of() : differing);
     }
-    if (!votes.conflicts.isEmpty() && draft.needsBatch()
-        && draft.jobs.stream().anyMatch(job -> job.id().request.sending() == Request.Sending.NEARBY)) {
+    if (!votes.conflicts.isEmpty() && draft.needsBatch() && draft.jobs.stream().anyMatch(job -> leavesNearby(job.id(), votes.conflicts))) {
       executor.routes().onNearbyConflict(context.now());
     }
     var atOnce = new ArrayList<Execution>();
@@ -137,8 +136,8 @@ final class Retries {
     }
     int anchor = execution.request.anchor();
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
-    boolean isNearby = execution.request.sending() == Request.Sending.NEARBY;
-    if (!own.isEmpty() && (least < anchor || isNearby) && !execution.mayBeApplied) {
+    
+    if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !execution.mayBeApplied) {
       execution.answer(
           new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
           context);
@@ -159,6 +158,16 @@ final class Retries {
       execution.pause(random.nextLong(), context);
     }
     return execution.stage == Execution.Stage.PAUSED;
+  }
+
+  /**
+   * At a local level, merged writes change keys, and no anchor helps against them. It may be in another data centre. So
+   * such a request stays until it meets a lock.
+   */
+  private static boolean leavesNearby(Execution execution, List<Conflict> conflicts) {
+    var request = execution.request;
+    return request.sending() == Request.Sending.NEARBY
+        && !(request.levels().write().filter(Level::isLocal).isPresent() && conflicts.stream().allMatch(Conflict::differs));
   }
 
   /**

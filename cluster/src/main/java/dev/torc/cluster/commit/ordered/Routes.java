@@ -10,6 +10,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.time.Moment;
 import java.util.Arrays;
@@ -88,7 +89,7 @@ public final class Routes {
   }
 
   /**
-   * Whether a majority of the owners is much farther from this node than its remoteness says. Then its own link has
+   * Whether a majority of the owners is much farther from this node than its remoteness says, and no peer is near. Then its own link has
    * become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
    */
   static boolean lags(int anchor, EventContext context) {
@@ -101,7 +102,9 @@ public final class Routes {
       late += !node.equals(context.self()) && context.isLive(node)
           && context.estimates().latestMillis(node, context.now()) >= maxMillis ? 1 : 0;
     }
-    return 2 * late > replicas.owners();
+    return 2 * late > replicas.owners() && context.ring().members().stream().map(RingMember::id)
+        .noneMatch(node -> !node.equals(context.self()) && context.isLive(node)
+            && context.estimates().latestMillis(node, context.now()) < maxMillis);
   }
 
   /** A node that lags gives its peers a quarter of a timeout. */

@@ -107,10 +107,10 @@ public abstract class Coordination {
     return passes ? 0 : lockPatienceMillis(level, replicas, context);
   }
 
-  /** Whether too few members are down to take the majority of any key. */
+  /** Whether too few members are down or cannot write to take the majority of any key. */
   private static boolean canDecideEachBatch(EventContext context) {
     var members = context.ring().members();
-    long down = members.stream().filter(it -> !context.isLive(it.id())).count();
+    long down = members.stream().filter(it -> !context.isLive(it.id()) || takesNoWrites(it.id(), context)).count();
     return down == 0 || context.requirements().replicaCounts(Optional.empty()).stream()
         .allMatch(count -> 2 * down < Math.min(members.size(), count == 0 ? context.ring().replicas() : count));
   }

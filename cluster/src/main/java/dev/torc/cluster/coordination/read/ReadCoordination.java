@@ -288,6 +288,9 @@ public final class ReadCoordination extends Coordination {
     long givenUp = sources.replicasWhere(source -> !source.isLocked && givesUp(source.node, startedAt, context));
     var open = upToDate == null ? answers : upToDate;
     open.onGivenUp(givenUp);
+    if (givenUp != 0) {
+      askRest(context);
+    }
     askFallbacks(open.lacking() - sources.fallbacks(), context);
     goOn(context);
   }
@@ -702,11 +705,23 @@ public final class ReadCoordination extends Coordination {
   public void onTimeout(EventContext context) {
     if (replied) {
       context.end(this);
+    } else if (getsTimeForValues(context)) {
+      askRest(context);
     } else if (upToDate == null && asksAgain) {
       finish(Refusals.notSeen(within(context)), context);
     } else {
       finish(tooFewAnswers(within(context)), context);
     }
+  }
+
+  /** The size of a value is not known before it arrives. So the part that has arrived counts. */
+  private boolean getsTimeForValues(EventContext context) {
+    long bytes = merged.valueBytes();
+    for (int i = 0; i < sources.size(); i++) {
+      bytes += sources.get(i).isFetching ? context.estimates().receivingBytes(sources.get(i).node) : 0;
+    }
+    allowFor(bytes, read.terms(), context.config());
+    return endsAtMillis() > context.now().steadyMillis();
   }
 
   private Outcome tooFewAnswers(String within) {

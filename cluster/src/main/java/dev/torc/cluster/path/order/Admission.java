@@ -197,13 +197,20 @@ public final class Admission {
 
     /** The work has its answer. A second call does nothing. */
     public void end() {
+      if (counts) {
+        window.adapt(this, loop.nanos());
+      }
+      giveBack();
+    }
+
+    /** The same for work that goes on under another ticket. Its time says nothing about the window. */
+    public void giveBack() {
       if (hasEnded) {
         return;
       }
       hasEnded = true;
       held -= count;
       if (counts) {
-        window.adapt(this, loop.nanos());
         window.remove(this);
       } else {
         window.aside -= weight;

@@ -28,7 +28,7 @@ public final class Lines {
    */
   public void enter(Caller connection, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<Line.Place> first) {
-    sender.loop().scopes().scope().onWait();
+    sender.loop().scopes().scope().onLine();
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
     var line = by.requestId().isPresent()
         ? new Line(connection, sender, true)

@@ -42,8 +42,11 @@ public abstract class CommandScope {
   /** A request that has waited behind others of the connection leaves now. */
   public void onSent() {}
 
-  /** The command waits for a lock, or for its line. So it leaves its room in the admission to others. */
+  /** The command waits for a lock. So it leaves its room in the admission to others. */
   public void onWait() {}
+
+  /** The command enters its line, which is admitted by itself. No command holds a ticket while it waits for one. */
+  public void onLine() {}
 
   /** A request is about to end. */
   public void onSpent(Spent spent) {}

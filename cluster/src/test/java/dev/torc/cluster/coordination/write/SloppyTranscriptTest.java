@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.Transcript;
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.effect.SingleEffects;
+import dev.torc.cluster.link.LinkWatch;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
@@ -21,10 +23,12 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
@@ -93,6 +97,39 @@ class SloppyTranscriptTest extends Transcript {
       coordinator.onFitness(SELF, Fitness.of(trouble));
       says(ask(read(Level.SLOPPY)), store(1, fetch()), send(SECOND, 2, fetchIfSmall()));
     }
+  }
+
+  /** The hedge would come too late, because {@code speculate-after} is the timeout. */
+  @Test
+  void aReadAsksTheThirdReplicaWhenItGivesUpTheSecond() {
+    var config = new CoordinatorConfig(TIMEOUT, TIMEOUT, LARGE, 100, SKEW);
+    coordinator = new Coordinator(SELF, config, new HybridClock(0, SKEW), RING, () -> FIRST);
+    List.of(SECOND, THIRD, FOURTH, FIFTH).forEach(coordinator::onPeerUp);
+    ask(read(Level.SLOPPY));
+    stores(1, held(MINE));
+    assertThat(afterSilence(508)).anyMatch(it -> it instanceof Effect.Send send && send.to().equals(THIRD));
+  }
+
+  @Test
+  void aReadGetsTimeForTheValueThatIsArriving() {
+    var config = new CoordinatorConfig(TIMEOUT, 50, LARGE, 100, SKEW, SiblingLimits.NONE, 500, 60_000);
+    coordinator = new Coordinator(SELF, config, new HybridClock(0, SKEW), RING, () -> FIRST);
+    coordinator.onPeerUp(SECOND);
+    ask(read(Level.QUORUM));
+    stores(1, held(MINE));
+    new LinkWatch(SECOND, coordinator.estimates(), 0).onReceiving(500_000);
+    assertThat(afterMillis(TIMEOUT + 100)).noneMatch(Effect.Reply.class::isInstance);
+    assertThat(afterMillis(500)).anyMatch(Effect.Reply.class::isInstance);
+  }
+
+  @Test
+  void aWriteThatPausesForBatchesDoesNotStartAfterItsNodeWasFrozen() {
+    live(SECOND, THIRD);
+    ask(write("v", Level.ONE));
+    stores(1, new StoreAnswer.Locked(stored(record("v", 9, 5 << 16)), List.of(), true));
+    assertThat(ask(write("old", Level.ONE))).isEmpty();
+    assertThat(afterMillis(60_000)).anyMatch(Effect.Reply.class::isInstance)
+        .noneMatch(it -> it instanceof Effect.Store store && store.step() instanceof StoreStep.Put);
   }
 
   @Test

@@ -100,6 +100,14 @@ class OverloadTest {
     assertThat(narrow.admit(Kind.ORDERED, 1, 0, () -> {})).isNull();
   }
 
+  @Test
+  void ticketsThatWereGivenBackLeaveRoomForTheLinesOfTheirCommands() {
+    for (int i = 0; i <= Admission.MIN_HELD / 1_000; i++) {
+      admission.admit(Kind.PLAIN, 1_000, 0, () -> {}).giveBack();
+    }
+    assertThat(admission.admit(Kind.ORDERED, 1, 0, () -> {})).isNotNull();
+  }
+
   /** Each one reports a wait for a lock after 200 ms. */
   @Test
   void longScriptsOnOneKeyFormAShortQueue() {

@@ -240,6 +240,11 @@ public final class SimConnection implements Caller {
       ticket.ifPresent(Admission.Ticket::onWait);
     }
 
+    @Override
+    public void onLine() {
+      ticket.ifPresent(Admission.Ticket::giveBack);
+    }
+
     private void begin() {
       resume(() -> {
         if (command instanceof KvCommand.Get it) {

@@ -2,9 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.environment.TestSize;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -77,6 +81,52 @@ class RealNetworkTest {
   }
 
   /** Five clients. They share one counter with those of the other nodes. */
+  @Test
+  void aLargeRequestIsNotGivenBackWhileItsBatchTravels() {
+    wan.regions(20, 20, 20);
+    IntStream.range(0, 3).forEach(node -> wan.move(node, 20, 20));
+    int[] nodes = wan.replicas("h");
+    var lines = IntStream.range(0, 5).mapToObj(i -> "HSET h f" + i + " " + "x".repeat(900_000)).toArray(String[]::new);
+
+    var sent = wan.send(nodes[1], lines);
+    wan.pass(15_000);
+
+    assertThat(sent.isAnswered()).isTrue();
+    assertThat(wan.count(Effect.Event.STRONG_HANDED_ON)).isZero();
+  }
+
+  @Test
+  void theOnlyOwnerInItsDataCentreDoesNotLag() {
+    wan.twoCenters(3, 150, Wan.UNLIMITED);
+    var key = IntStream.range(0, 1_000).mapToObj(i -> "k" + i).filter(it -> {
+      int[] owners = wan.replicas(it);
+      return Arrays.stream(owners).filter(node -> node % 2 == owners[0] % 2).count() == 1;
+    }).findFirst().orElseThrow();
+
+    IntStream.range(0, 6).forEach(node -> wan.client(wan.connect(node), 0, turn -> "HINCRBY " + key + " f 1"));
+    wan.pass(5_000);
+    int before = wan.count(Effect.Event.STRONG_AGAIN) + wan.count(Effect.Event.EXECUTION_DECLINED);
+    wan.pass(5_000);
+    wan.stopClients();
+
+    assertThat(wan.count(Effect.Event.STRONG_AGAIN) + wan.count(Effect.Event.EXECUTION_DECLINED) - before).isZero();
+    assertThat(wan.troubles()).isEmpty();
+  }
+
+  @Test
+  void aShortRequestThatWritesMuchGetsTheTimeOfItsBytes() {
+    wan.regions(2, 2, 2);
+    int[] nodes = wan.replicas("a");
+    wan.send(nodes[0], "SET a " + "x".repeat(1_000_000)).reply();
+    var sends = wan.watch((node, effect) -> effect instanceof Effect.Send send
+        && send.message() instanceof PeerMessage.Forward it && it.request() instanceof Request.Execute);
+
+    wan.send(nodes[1], "COPY a b", "COPY a c", "COPY a d").reply();
+
+    var last = (Request.Execute) ((PeerMessage.Forward) ((Effect.Send) sends.getLast()).message()).request();
+    assertThat(last.leftMillis()).isGreaterThan(4_400);
+  }
+
   private static List<Wan.Client> load(Wan wan, int node, int bytes) {
     var value = "v".repeat(bytes);
     return Stream.of("INCR shared", "SET $s " + value, "GET $s", "HSET $h f " + value, "HGET $h f")

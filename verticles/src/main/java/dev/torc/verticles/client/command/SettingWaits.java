@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
@@ -14,30 +13,29 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.FunctionCommand;
-import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.KvCommand.TopologyVerb;
+import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.ServerCommand;
-import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Holds back the reply to a command that changes what all nodes apply, until that is in force at each reachable node.
- * These are policies, the classes of events, users, the topology, scripts and functions. A node that is silent or unfit
- * to serve is awaited for {@code request.timeout}, and learns of the change by itself. Any other node is then asked
- * again. If it does not answer either, the reply is an error.
+ * These are policies, the classes of events, users, the topology, scripts and functions. After {@code request.timeout}
+ * the reply follows in any case, and the other nodes learn of the change by themselves.
  *
  * <p>
  * There is one for each event loop. Below format 5, only the event loops of this node are awaited.
@@ -48,7 +46,7 @@ public final class SettingWaits {
   private final SharedView shared;
   private final Polls polls;
   private final Context context;
-  private final CoordinatorShell shell;
+  private final Predicate<NodeId> isLive;
   private final Consumer<Runnable> readCode;
   private final long timeoutMillis;
 
@@ -71,11 +69,11 @@ public final class SettingWaits {
   }
 
   /** @param readCode has this node read the stored scripts and functions again, and then runs its argument */
-  public SettingWaits(NodeState node, Context context, CoordinatorShell shell, Consumer<Runnable> readCode) {
+  public SettingWaits(NodeState node, Context context, Predicate<NodeId> isLive, Consumer<Runnable> readCode) {
     this.shared = node.shared();
     this.polls = node.clients().polls();
     this.context = context;
-    this.shell = shell;
+    this.isLive = isLive;
     this.readCode = readCode;
     this.timeoutMillis = node.config().request().timeoutMillis();
   }
@@ -86,7 +84,7 @@ public final class SettingWaits {
       if (answer instanceof RespValue.Error) {
         reply.accept(answer);
       } else {
-        spread(change.get(), late -> reply.accept(late.isEmpty() ? answer : notInForce(late)));
+        spread(change.get(), () -> reply.accept(answer));
       }
     }).orElse(reply);
   }
@@ -125,40 +123,20 @@ public final class SettingWaits {
     return new Change(0, List.of(), true);
   }
 
-  /** @param then gets the nodes that serve clients, and have not confirmed the change */
-  private void spread(Change change, Consumer<List<NodeId>> then) {
+  private void spread(Change change, Runnable then) {
     var view = shared.current();
-    var nodes = view.members().stream().map(Member::id)
-        .filter(node -> node.equals(view.self().id()) || (view.format() > Format.FOURTH && shell.isLive(node)))
-        .toList();
-    var back = Scopes.backOn(context);
-    ask(nodes, change, late -> ask(late, change, stillLate -> back.execute(() -> then.accept(stillLate))));
-  }
-
-  private void ask(List<NodeId> nodes, Change change, Consumer<List<NodeId>> then) {
-    var self = shared.current().self().id();
-    var open = new ConcurrentSkipListSet<>(nodes);
-    for (var node : nodes) {
-      if (node.equals(self)) {
-        shared.enforce(List.of(), () -> open.remove(self));
-      } else {
-        var unused = polls.askOne(node, PeerMessage.Subject.SETTING, change.encoded(), shared, timeoutMillis)
-            .thenAccept(answers -> open.removeAll(answers.isEmpty() ? List.of() : List.of(node)));
+    var answers = new HashMap<NodeId, CompletableFuture<?>>();
+    for (var member : view.format() > Format.FOURTH ? view.members() : List.<Member>of()) {
+      if (!member.id().equals(view.self().id()) && isLive.test(member.id())) {
+        answers.put(member.id(),
+            polls.askOne(member.id(), PeerMessage.Subject.SETTING, change.encoded(), shared, timeoutMillis));
       }
     }
-    when(() -> open.stream().noneMatch(shell::isLive),
-        () -> then.accept(open.stream().filter(node -> node.equals(self) || serves(node)).toList()));
-  }
-
-  private boolean serves(NodeId peer) {
-    var view = shared.current();
-    return shell.answersPings(peer)
-        && view.member(peer).filter(it -> view.fitness(it).isFitTo(Fitness.Duty.SERVE)).isPresent();
-  }
-
-  private RespValue notInForce(List<NodeId> late) {
-    return RespValue.error(ErrorCode.UNCERTAIN.text("the change is made, but " + shared.current().name(late.getFirst())
-        + " has not confirmed it within " + 2 * timeoutMillis + " ms (twice request.timeout); it may apply it later"));
+    var here = new CompletableFuture<Void>();
+    shared.enforce(List.of(), () -> here.complete(null));
+    var back = Scopes.backOn(context);
+    when(() -> here.isDone() && answers.entrySet().stream()
+        .allMatch(answer -> answer.getValue().isDone() || !isLive.test(answer.getKey())), () -> back.execute(then));
   }
 
   /** Another node has made a change. The topology arrives by itself. */
@@ -168,8 +146,7 @@ public final class SettingWaits {
     if (change.hasCode) {
       readCode.accept(answer);
     } else {
-      BooleanSupplier hasEpoch = () -> shared.current().epoch() >= change.epoch;
-      when(hasEpoch, () -> shared.enforce(change.policies, hasEpoch.getAsBoolean() ? answer : () -> {}));
+      when(() -> shared.current().epoch() >= change.epoch, () -> shared.enforce(change.policies, answer));
     }
   }
 

@@ -454,6 +454,13 @@ final class CommandDispatch {
       }
     }
 
+    @Override
+    public void onLine() {
+      if (admitted != null) {
+        admitted.giveBack();
+      }
+    }
+
     /** An ordered command does not pass one that waits for memory. */
     private void awaitMemory() {
       long read = command instanceof DataCommand.Set
