@@ -16,7 +16,7 @@ public final class Remoteness {
   public static final long FIRST_STEP_MICROS = 12_000;
   /** A step is left only when the time is beyond its limits by this factor. */
   private static final double HYSTERESIS = 1.25;
-  private static final int MAX_STEP = 7;
+  public static final int MAX_STEP = 7;
   private static final int MAX_SLOTS = 15;
   /** An odd stride visits each slot once. */
   private static final int STRIDE = 1_021;

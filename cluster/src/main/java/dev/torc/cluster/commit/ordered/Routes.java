@@ -142,10 +142,23 @@ public final class Routes {
     return fitness.executes(anchor) == others.executes(anchor) ? node.equals(context.self()) : fitness.executes(anchor);
   }
 
-  /** Nodes of format 4 neither report their remoteness nor choose by it. */
+  /**
+   * Remoteness is one figure for all slots of a node. So an owner whose data centre has a majority of this anchor
+   * comes first. Nodes of format 4 choose by neither.
+   */
   private static int reluctance(NodeId node, int anchor, EventContext context) {
     var fitness = context.fitness(node);
-    return (context.format() > Format.FOURTH ? fitness : fitness.withRemoteness(0)).reluctance(anchor);
+    var ring = context.ring();
+    if (context.format() <= Format.FOURTH) {
+      return fitness.withRemoteness(0).reluctance(anchor);
+    }
+    if (!ring.hasDataCenters()) {
+      return fitness.reluctance(anchor);
+    }
+    var owners = ring.preferenceList(anchor).owned();
+    int local = owners.filtered(owner -> ring.dataCenter(owner).equals(ring.dataCenter(node))).size();
+    int more = 2 * local > owners.size() ? 0 : Remoteness.MAX_STEP + 1;
+    return fitness.withRemoteness(fitness.remoteness() + more).reluctance(anchor);
   }
 
   private static NodeId first(int anchor, Predicate<NodeId> among, EventContext context) {
