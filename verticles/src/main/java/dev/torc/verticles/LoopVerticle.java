@@ -295,7 +295,7 @@ final class LoopVerticle extends VerticleBase {
     var limits = new CoordinatorConfig(config.request().timeoutMillis(),
         Math.max(1, config.request().speculateAfterMillis()),
         VERSION_ONLY_ABOVE_BYTES,
-        Math.max(config.request().maxInFlight(), Admission.MIN_HELD), config.maxClockSkewMillis(),
+        2 * Math.max(config.request().maxInFlight(), Admission.MIN_HELD), config.maxClockSkewMillis(),
         new SiblingLimits(config.siblings().warn(), config.siblings().max(), config.siblings().maxBytes()),
         config.hint().afterMillis(), config.request().maxTimeoutMillis());
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());

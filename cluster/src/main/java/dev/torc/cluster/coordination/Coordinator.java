@@ -301,15 +301,10 @@ public final class Coordinator {
     }
   }
 
-  /** The admission keeps clients below this bound on memory. The second half is for peers, and for slow replicas. */
-  private long maxOperations() {
-    return 2L * config.maxOpen();
-  }
-
-  private boolean isFull() { return open() >= maxOperations(); }
+  private boolean isFull() { return open() >= config.maxOpen(); }
 
   private Outcome full() {
-    return new Outcome.Refused(Reason.BUSY, "more than " + maxOperations() + " requests are waiting");
+    return new Outcome.Refused(Reason.BUSY, "more than " + config.maxOpen() + " requests are waiting");
   }
 
   private static Outcome clockIsOff() {
@@ -513,8 +508,8 @@ public final class Coordinator {
       event.onWait(call.operation());
       var wait = new LockWait(call, locked, patienceMillis, event,
           (answer, later) -> onAnswer(call.id(), answer, (CoordinatorEvent) later));
-      // A request may wait at each of its replicas, so the waits count too.
-      if (!isFull()) {
+      // A request may wait at each of its replicas, so the waits have a limit of their own.
+      if (open() - config.maxOpen() < config.maxOpen() / 2) {
         event.open(wait);
       } else {
         wait.onTimeout(event);

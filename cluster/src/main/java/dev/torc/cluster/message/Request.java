@@ -164,7 +164,8 @@ public sealed interface Request {
     public Execute again() {
       boolean mayPass = sending == Sending.NEARBY && mayTakeLonger && levels.isMajority() && !keys.isEmpty();
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
-          sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack, mayPass ? Passing.ALLOWED : passing);
+          sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack,
+          mayPass ? Passing.ALLOWED : passing);
     }
 
     /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */

@@ -160,7 +160,8 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
         return false;
       }
       if (level.isLocal()
-          && centerSizes.keySet().stream().anyMatch(center -> !center.equals(lost.center) && countIn(center, owners) == 0)) {
+          && centerSizes.keySet().stream()
+              .anyMatch(center -> !center.equals(lost.center) && countIn(center, owners) == 0)) {
         return false;
       }
       if (level.isLocal() || Level.EACH_QUORUM.equals(level)) {

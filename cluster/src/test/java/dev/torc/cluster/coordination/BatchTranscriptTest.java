@@ -133,7 +133,7 @@ class BatchTranscriptTest extends Transcript {
 
   @Test
   void theFirstThatDoNotFitAreRefusedByThemselves() {
-    coordinator = coordinator(THREE, 1, B, C);
+    coordinator = coordinator(THREE, 2, B, C);
     var effects = askAll(reads().subList(0, 4));
     var busy = new Outcome.Refused(Reason.BUSY, "more than 2 requests are waiting");
     assertThat(effects).contains(new Effect.Reply(2, busy), new Effect.Reply(3, busy));

@@ -106,7 +106,7 @@ class CoalescedReadTranscriptTest extends Transcript {
 
   @Test
   void waitingRequestsCountTowardsTheLimit() {
-    coordinator = coordinator(THREE, 2, B, C);
+    coordinator = coordinator(THREE, 4, B, C);
     for (int i = 0; i < 3; i++) {
       ask(i, read(Level.QUORUM));
     }

@@ -59,8 +59,7 @@ class DutyTranscriptTest extends Transcript {
   void beyondItsLimitACoordinatorIsBusy() {
     coordinator = coordinator(THREE, 1, B, C);
     ask(read(Level.QUORUM));
-    ask(read(Level.QUORUM));
-    var busy = new Outcome.Refused(Reason.BUSY, "more than 2 requests are waiting");
+    var busy = new Outcome.Refused(Reason.BUSY, "more than 1 requests are waiting");
     says(ask(read(Level.QUORUM)), reply(busy));
     says(forward(now.wallMillis()), answer(new PeerMessage.Forwarded(THEIRS, 0, busy)));
     assertThat(perform(now.wallMillis())).as("a replica's duties are not requests").hasSize(1);

@@ -20,6 +20,7 @@ final class Replay {
         1 Execute[...]            node 1 begins a round of ordered requests
         1 Announce[event=...]     node 1 counts an event
         1 peer up 2               node 1 reaches node 2; "peer down": it no longer does
+        1 closes its dead link    node 1 has had no answer to a ping, and connects again
         1 starts with ...         the disk of node 1 was replaced by an empty one or by an older copy
         topology epoch 5, ...     a majority has chosen this topology
         1 Topology ...1002 Invite node 1 sends node 2 a message about the next topology

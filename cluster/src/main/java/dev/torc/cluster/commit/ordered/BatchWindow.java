@@ -22,7 +22,7 @@ public final class BatchWindow {
   public static final long LINGER_MILLIS = 1;
   /** Fewer requests of a batch and behind it are no queue. */
   private static final int MIN_QUEUED = 4;
-  
+
   private static final int MAX_BATCHES = 256;
   private static final long BATCH_EVERY_MICROS = 500;
   /** A busy machine alone adds so much to a ping. */

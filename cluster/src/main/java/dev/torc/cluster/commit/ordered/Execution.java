@@ -292,7 +292,9 @@ final class Execution extends CompositeCoordination {
     }
   }
 
-  /** Whether half of its time has passed in waits that another executor may not have. The last timeout is for that one. */
+  /**
+   * Whether half of its time has passed in waits that another executor may not have. The last timeout is for that one.
+   */
   private boolean isOverdue(EventContext context) {
     long timeoutMillis = context.config().timeoutMillis();
     long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis), request.leftMillis() - timeoutMillis);
@@ -358,8 +360,9 @@ final class Execution extends CompositeCoordination {
     var next = executor.routes().handOver(passed, context);
     if (!next.equals(context.self())) {
       end(context);
-      
-      context.open(new HandOverCoordination(passed.passedOn(leftMillis(context)), next, executor.routes(), mayBeApplied, target()));
+
+      context.open(new HandOverCoordination(passed.passedOn(leftMillis(context)), next, executor.routes(), mayBeApplied,
+          target()));
     }
     return stage == Stage.ANSWERED;
   }

@@ -453,7 +453,9 @@ public final class Executor {
       execution.onRanTooLong(context);
       return true;
     }
-    boolean lacks = millis > context.config().timeoutMillis() / 2 && millis > execution.leftMillis(context) - context.config().timeoutMillis() && execution.mayTakeLonger() && draft.needsBatch();
+    boolean lacks = millis > context.config().timeoutMillis() / 2
+        && millis > execution.leftMillis(context) - context.config().timeoutMillis() && execution.mayTakeLonger()
+        && draft.needsBatch();
     if (lacks) {
       execution.answer(new Outcome.LacksTime(draft.bytes), context);
     }

@@ -201,7 +201,8 @@ public final class OrderedCoordination extends Coordination {
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
     if (sending.isAgain()
-        || (!keys.isEmpty() && (noted.isPresent() || (!onlyReads && (routes.usesAnchors(context.now()) || Routes.lags(anchor, context)))))) {
+        || (!keys.isEmpty() && (noted.isPresent()
+            || (!onlyReads && (routes.usesAnchors(context.now()) || Routes.lags(anchor, context)))))) {
       send(context);
     } else {
       sendNearby(context);
@@ -212,7 +213,8 @@ public final class OrderedCoordination extends Coordination {
   private void allowForBytes(long bytes, CoordinatorConfig config) {
     if (terms.timeoutMillis() == 0) {
       long timeouts = once == null ? TIMEOUTS : 1;
-      allowUpTo(Math.min(timeouts * config.timeoutMillis() + ByteTime.millis(bytes), config.maxTimeoutMillis()), config);
+      allowUpTo(Math.min(timeouts * config.timeoutMillis() + ByteTime.millis(bytes), config.maxTimeoutMillis()),
+          config);
     }
   }
 

@@ -82,7 +82,8 @@ final class Retries {
     if (!differing.isEmpty()) {
       behind = behind.afterDifference(votes.differing.contains(context.self()) ? List.of() : differing);
     }
-    if (!votes.conflicts.isEmpty() && draft.needsBatch() && draft.jobs.stream().anyMatch(job -> leavesNearby(job.id(), votes.conflicts))) {
+    if (!votes.conflicts.isEmpty() && draft.needsBatch()
+        && draft.jobs.stream().anyMatch(job -> leavesNearby(job.id(), votes.conflicts))) {
       executor.routes().onNearbyConflict(context.now());
     }
     var atOnce = new ArrayList<Execution>();
@@ -136,7 +137,7 @@ final class Retries {
     }
     int anchor = execution.request.anchor();
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
-    
+
     if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !execution.mayBeApplied) {
       execution.answer(
           new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
@@ -167,7 +168,8 @@ final class Retries {
   private static boolean leavesNearby(Execution execution, List<Conflict> conflicts) {
     var request = execution.request;
     return request.sending() == Request.Sending.NEARBY
-        && !(request.levels().write().filter(Level::isLocal).isPresent() && conflicts.stream().allMatch(Conflict::differs));
+        && !(request.levels().write().filter(Level::isLocal).isPresent()
+            && conflicts.stream().allMatch(Conflict::differs));
   }
 
   /**

@@ -89,8 +89,8 @@ public final class Routes {
   }
 
   /**
-   * Whether a majority of the owners is much farther from this node than its remoteness says, and no peer is near. Then its own link has
-   * become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
+   * Whether a majority of the owners is much farther from this node than its remoteness says, and no peer is near. Then
+   * its own link has become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
    */
   static boolean lags(int anchor, EventContext context) {
     long maxMillis = ExecutorWatch.SILENT_MILLIS / 2
@@ -143,8 +143,8 @@ public final class Routes {
   }
 
   /**
-   * Remoteness is one figure for all slots of a node. So an owner whose data centre has a majority of this anchor
-   * comes first. Nodes of format 4 choose by neither.
+   * Remoteness is one figure for all slots of a node. So an owner whose data centre has a majority of this anchor comes
+   * first. Nodes of format 4 choose by neither.
    */
   private static int reluctance(NodeId node, int anchor, EventContext context) {
     var fitness = context.fitness(node);

@@ -10,8 +10,8 @@ import dev.torc.cluster.version.SiblingLimits;
  *   earlier if the usual latency of that replica is lower
  * @param versionOnlyAboveBytes a replica sends larger values only if it is the first one asked; the others send their
  *   version
- * @param maxOpen the requests of clients that the admission lets in; from twice as many operations on, requests are
- *   refused as busy
+ * @param maxOpen open operations, at most; further requests are refused as busy. The admission keeps clients at half of
+ *   it, which leaves room for peers and for slow replicas
  * @param maxSkewMillis how far the clocks of two machines may differ
  * @param siblings limits for the siblings of a key
  * @param hintAfterMillis after this time without an answer, beyond the round trip, another node holds a hint for it; at

@@ -34,7 +34,7 @@ final class SimLoop implements Executor {
     this.coordinator = coordinator;
     this.clock = clock;
     var config = node.cluster().coordinatorConfig();
-    this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen(),
+    this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen() / 2,
         config.timeoutMillis(), coordinator::farthestMillis);
     coordinator.executor().window().setTimer(task -> kernel.after(BatchWindow.LINGER_MILLIS, () -> execute(() -> {
       task.run();
