@@ -203,7 +203,7 @@ public final class Admission {
       giveBack();
     }
 
-    /** The same for work that goes on under another ticket. Its time says nothing about the window. */
+    /** The same for work that continues under another ticket. Its time says nothing about the window. */
     public void giveBack() {
       if (hasEnded) {
         return;
