@@ -2,7 +2,7 @@
 // a large one, and a used one. That is small again, after as many elements as the large one has came and went.
 'use strict';
 const { findClients } = require('./load');
-const { Failure, cpuMicros, memoryMib, nowSeconds, sleep } = require('./processes');
+const { Failure, awaitCalm, cpuMicros, memoryMib, nowSeconds } = require('./processes');
 const { PATIENT, startAll } = require('./servers');
 const { Table } = require('./table');
 
@@ -56,14 +56,6 @@ async function inBatches({ redis }, command, key, to) {
   }
 }
 
-/** Waits until the server has finished the background work that a fill causes, for a minute at most. */
-async function awaitCalm({ pids }) {
-  for (let i = 0, before = -Infinity; i < 60 && cpuMicros(pids) - before > 150_000; i++) {
-    before = cpuMicros(pids);
-    await sleep(1);
-  }
-}
-
 /** The CPU time of the server for one step, in microseconds. */
 async function cost({ redis, pids }, seconds, step, { key, first, size }) {
   const half = Math.floor(size / 2);
@@ -95,7 +87,7 @@ async function measure(server, type, options, costs, removals) {
     await inBatches(server, add, key, first + size);
     await inBatches(server, remove, key, first);
   }
-  await awaitCalm(server);
+  await awaitCalm(server.pids);
   for (const step of stepsOf(type, options)) {
     const micros = [];
     for (const collection of collections) {

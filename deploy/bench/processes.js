@@ -88,6 +88,14 @@ const memoryMib = (pids, field) => Math.max(...pids.map(pid => status(pid, field
 const sleep = seconds => sleepMillis(seconds * 1000);
 const nowSeconds = () => performance.now() / 1000;
 
+/** Waits until the processes have finished their background work, for two minutes at most. */
+async function awaitCalm(pids) {
+  for (let i = 0, before = -Infinity; i < 400 && cpuMicros(pids) - before > 45_000; i++) {
+    before = cpuMicros(pids);
+    await sleep(0.3);
+  }
+}
+
 /** Waits until a check holds. */
 async function until(what, check, { everySeconds = 0.2, limitSeconds = 300 } = {}) {
   for (const end = nowSeconds() + limitSeconds; !await check(); await sleep(everySeconds)) {
@@ -108,6 +116,6 @@ process.on('exit', () => {
 ['SIGHUP', 'SIGINT', 'SIGTERM'].forEach(name => process.on(name, () => process.exit(128 + os.constants.signals[name])));
 
 module.exports = {
-  CHECKOUT, CORES, Failure, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids, nowSeconds, output, sleep,
-  sum, until, work,
+  CHECKOUT, CORES, Failure, awaitCalm, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids, nowSeconds,
+  output, sleep, sum, until, work,
 };
