@@ -100,7 +100,7 @@ public sealed interface SlotStep extends StoreStep {
    */
   record IsReady(int slot, long since) implements OnSlot {
     /**
-     * @param gainedIn the epoch of the last {@link Gain}; 0 if there was none since the store was opened
+     * @param gainedIn {@link dev.torc.cluster.storage.slot.SlotStates#gainedIn}
      * @param lacking {@link dev.torc.cluster.storage.slot.SlotStates#lacking}
      */
     public StoreAnswer apply(long gainedIn, Wholeness lacking, long keys) {

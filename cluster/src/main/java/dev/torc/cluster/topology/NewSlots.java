@@ -16,7 +16,8 @@ import java.util.function.Supplier;
  * brings what the owners hold. The node is ready when the slot is whole again ({@link SlotStep.IsReady}).
  *
  * <p>
- * A node that starts again is not ready for any slot, because it may have lost something. It marks the slots once more.
+ * A new owner marks a slot once in each move, also if it starts again. The council may have seen that it was ready.
+ * With a second mark, the node would then be an owner that counts as having lost synced writes.
  */
 public final class NewSlots implements BackgroundTask {
   private static final long LOOK_MILLIS = 500;

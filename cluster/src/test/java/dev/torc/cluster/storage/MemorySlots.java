@@ -27,6 +27,8 @@ final class MemorySlots implements SlotStates {
   /** The state of each slot; null for those that have the state {@link #others}. */
   private final Wholeness[] slots = new Wholeness[Slot.COUNT];
   private final TreeMap<Integer, Long> gained = new TreeMap<>();
+  /** Those of {@link #gained} that survive a restart. */
+  private final TreeMap<Integer, Long> storedGains = new TreeMap<>();
   /** What an owner that stays still has to take from the others; null for a slot with nothing to take. */
   private final Wholeness[] wanted = new Wholeness[Slot.COUNT];
   private final BitSet accepted = new BitSet();
@@ -79,11 +81,15 @@ final class MemorySlots implements SlotStates {
 
   void clear() {
     Arrays.fill(slots, null);
+    gained.keySet().removeAll(storedGains.keySet());
+    storedGains.clear();
     count();
   }
 
   void continueFrom(MemorySlots former) {
     System.arraycopy(former.slots, 0, slots, 0, Slot.COUNT);
+    storedGains.putAll(former.storedGains);
+    gained.putAll(storedGains);
     others = former.others;
     concerned = former.concerned;
     count();
@@ -163,7 +169,11 @@ final class MemorySlots implements SlotStates {
 
   StoreAnswer gain(SlotStep.Gain gain, long era) {
     gained.put(gain.slot(), gain.since());
-    become(gain.slot(), gain.apply(wholeness(gain.slot()), era));
+    accepted.clear(gain.slot());
+    if (gain.isNew()) {
+      storedGains.put(gain.slot(), gain.since());
+      become(gain.slot(), gain.apply(wholeness(gain.slot()), era));
+    }
     want(gain.slot(), gain.wanted(era));
     return new StoreAnswer.Confirmed(true);
   }

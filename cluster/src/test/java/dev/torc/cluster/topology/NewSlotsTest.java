@@ -60,7 +60,7 @@ class NewSlotsTest implements SlotStates {
   }
 
   @Test
-  void aSlotIsMarkedAgainUntilTheStoreHasDoneItAndAfterARestart() {
+  void aSlotIsMarkedAgainUntilTheStoreHasDoneItAndIfTheStoreLosesTheMark() {
     var context = on(4, JOINING);
     gains(context).stream().skip(1).forEach(it -> gained.put(it.slot(), it.since()));
     context.pass(LOOK_MILLIS);

@@ -76,6 +76,7 @@ public final class SlotBook implements SlotStates {
     this.hasSalvage = hasSalvage;
     long kept = hasSalvage ? -1 : ~SALVAGE;
     each(tables, MetaKey.CATCHING_UP.bytes(), (slot, value) -> setMark(slot, value.getLong() & kept));
+    each(tables, MetaKey.GAINED.bytes(), (slot, value) -> gainedIn.set(slot, value.getLong()));
   }
 
   /**
@@ -199,6 +200,11 @@ public final class SlotBook implements SlotStates {
   @Override
   public long gainedIn(int slot) {
     return gainedIn.get(slot);
+  }
+
+  /** Adds to the batch that this node is a next owner of the slot since this epoch, and was no owner before. */
+  public static void writeGain(Tables tables, WriteBatch batch, int slot, long epoch) throws RocksDBException {
+    tables.put(batch, Table.META, MetaKey.numbered(MetaKey.GAINED.bytes(), slot), Incarnation.number(epoch));
   }
 
   /** The slot is marked as one that this node gains. */

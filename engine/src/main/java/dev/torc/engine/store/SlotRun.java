@@ -74,6 +74,7 @@ final class SlotRun {
         if (gain.isNew()) {
           database.formerStates().deleteSlot(gain.slot(), tables, batch);
           actors.renew(tables, batch, database.incarnation().era(), gain.slot());
+          SlotBook.writeGain(tables, batch, gain.slot(), gain.since());
         }
         SlotBook.write(tables, batch, gain.slot(), then);
         completed.put(gain.slot(), then);

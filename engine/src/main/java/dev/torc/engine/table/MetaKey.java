@@ -36,6 +36,11 @@ public enum MetaKey {
   HINTS("hints/"),
   /** Prefix, then the slot in 2 bytes: 8 bytes, while the slot is catching up ({@code SlotBook}). */
   CATCHING_UP("catching-up/"),
+  /**
+   * Prefix, then the slot in 2 bytes: 8 bytes, the epoch of the last move that made this node a next owner. An earlier
+   * release does not read this key, and fetches the slot again.
+   */
+  GAINED("gained/"),
   /** Prefix of the lowest ballots of slots in formats 1 and 2. The migration deletes these keys. */
   FLOOR("floor/"),
   /** Prefix of the locks of format 2. The migration deletes these keys. */

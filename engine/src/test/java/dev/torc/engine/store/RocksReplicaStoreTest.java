@@ -7,6 +7,8 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.ReplicaStoreContract;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.database.Database;
 import java.nio.file.Path;
@@ -46,6 +48,20 @@ class RocksReplicaStoreTest extends ReplicaStoreContract {
   @AfterEach
   void close() {
     database.close();
+  }
+
+  @Test
+  void aNewOwnerIsStillReadyAfterARestartAndOneThatStaysIsNot() {
+    var store = store();
+    for (int slot : new int[] {1, 2}) {
+      one(store, new SlotStep.Gain(slot, slot == 1, 5));
+      one(store, new SlotStep.Complete(slot, database.incarnation().era(), true));
+      assertThat(one(store, new SlotStep.IsReady(slot, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
+    }
+    database.close();
+    store = store();
+    assertThat(one(store, new SlotStep.IsReady(1, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
+    assertThat(one(store, new SlotStep.IsReady(2, 5))).isInstanceOf(StoreAnswer.Counted.class);
   }
 
   @Test

@@ -26,8 +26,8 @@ public interface SlotStates {
   }
 
   /**
-   * The epoch of the slot's last {@link dev.torc.cluster.storage.SlotStep.Gain}; 0 if there was none since the store
-   * was opened.
+   * The epoch of the slot's last {@link dev.torc.cluster.storage.SlotStep.Gain}; 0 if there was none. Only that of a
+   * new owner survives a restart.
    */
   default long gainedIn(int slot) {
     return 0;
