@@ -45,7 +45,10 @@ public final class Batches {
   }
 
   public StoreAnswer.Seen look(Key key, Selected selected) {
-    return (StoreAnswer.Seen) Scratch.one(store, new StoreStep.Look(key, selected)).content();
+    var answer = Scratch.one(store, new StoreStep.Look(key, selected)).content();
+    return answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING
+        ? look(key, selected)
+        : (StoreAnswer.Seen) answer;
   }
 
   public void add(Key key, ValueType type, long from, long to) {

@@ -145,7 +145,7 @@ final class MergedCommands {
     private final long nowMillis = requests.loop().wallMillis();
     /** Each run draws the same numbers, so it needs the same elements. */
     private final long seed = requests.loop().random().nextLong();
-    private final MergedRun run = new MergedRun(nowMillis, seed);
+    private final MergedRun run = new MergedRun(nowMillis, seed, requests.format());
 
     private Reading(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
         BiConsumer<MergedRun, CommandInterpreter.Executed> then) {

@@ -239,7 +239,7 @@ public sealed interface StoreStep
   /**
    * Reads a record with its {@link dev.torc.cluster.storage.element.Summary} and some of its elements, all of one
    * state. Answered with {@link StoreAnswer.Seen}, or with {@link StoreAnswer.Cause#COUNTING} while the collection has
-   * no summary yet. Each further step then counts more of it.
+   * no summary yet, or no positions for the range. Each further step then counts more of it.
    */
   record Look(Key key, Selected selected, int outlineAboveBytes) implements StoreStep, ReadStep {
     public Look(Key key, Selected selected) {

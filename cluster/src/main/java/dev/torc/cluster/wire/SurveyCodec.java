@@ -1,6 +1,7 @@
 package dev.torc.cluster.wire;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
@@ -11,6 +12,7 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
+import java.util.OptionalLong;
 
 /** The binary form of selections of elements, and of what replicas answer about the elements of a collection. */
 final class SurveyCodec {
@@ -21,6 +23,10 @@ final class SurveyCodec {
   private static final int HAS_SUMMARY = 1;
   private static final int HAS_PLACE = 2;
   private static final int HAS_SURVEY = 4;
+
+  /** From format 5 on: flags beside the type of a range. */
+  private static final int BY_PLACE = 64;
+  private static final int HAS_VALUE_HASH = 128;
 
   private SurveyCodec() {}
 
@@ -74,16 +80,23 @@ final class SurveyCodec {
   }
 
   static void write(Selected.Range range, ByteWriter out) {
-    out.u8(range.type().ordinal());
+    out.u8(range.type().ordinal() | (range.isByPlace() ? BY_PLACE : 0)
+        | (range.valueHash().isPresent() ? HAS_VALUE_HASH : 0));
     out.optional(range.from(), (place, to) -> to.bytes(place));
     out.optional(range.to(), (place, to) -> to.bytes(place));
     StepCodec.writeIds(range.apart(), out.bool(range.isReversed()).varint(range.skipped()).varint(range.limit()));
+    range.valueHash().ifPresent(out::i64);
   }
 
   static Selected.Range readRange(ByteReader in) {
-    return new Selected.Range(in.oneOf(ValueType.values()), in.optional(ByteReader::bytes),
-        in.optional(ByteReader::bytes), in.bool(), in.varint(),
-        in.intVarint(), StepCodec.readIds(in));
+    int kind = in.u8();
+    int flags = in.format() > Format.FOURTH ? kind & (BY_PLACE | HAS_VALUE_HASH) : 0;
+    if (kind - flags >= ValueType.values().length) {
+      throw new MalformedException("a range of kind " + kind);
+    }
+    return new Selected.Range(ValueType.values()[kind - flags], in.optional(ByteReader::bytes),
+        in.optional(ByteReader::bytes), in.bool(), in.varint(), in.intVarint(), StepCodec.readIds(in),
+        (flags & BY_PLACE) != 0, (flags & HAS_VALUE_HASH) != 0 ? OptionalLong.of(in.i64()) : OptionalLong.empty());
   }
 
   static void write(Survey survey, ByteWriter out) {

@@ -29,14 +29,15 @@ record MemorySurvey(Key collection, Selected.Range range, VersionVector deleted,
   private Survey listed(long sum, List<Bytes> changed) {
     var ordered = new TreeMap<Bytes, Element>();
     for (var element : others) {
-      element.live(deleted, wallMillis).flatMap(it -> range.order(element.name(), it.content()))
+      element.live(deleted, range.isByPlace() ? 0 : wallMillis).flatMap(it -> range.order(element.name(), it.content()))
           .filter(range::includes).ifPresent(order -> ordered.put(order, element));
     }
     long passed = 0;
     long bytes = 0;
     var listed = new ArrayList<Element>();
     for (var entry : (range.isReversed() ? ordered.descendingMap() : ordered).entrySet()) {
-      if (range.limit() == 0 || passed < range.skipped()) {
+      if (range.limit() == 0 || passed < range.skipped()
+          || (listed.size() < range.limit() && !range.matches(entry.getValue(), deleted))) {
         passed++;
       } else if (listed.size() == range.limit() || bytes >= Selected.Page.MAX_BYTES) {
         var next = range.isReversed() ? Survey.behind(entry.getKey()) : entry.getKey();

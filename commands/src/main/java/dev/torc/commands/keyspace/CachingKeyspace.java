@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +51,34 @@ public final class CachingKeyspace implements Keyspace {
     var order = orderOf(key);
     long walked = order == null ? MOST_WALKED : order.between(from, to, false, 0).limit(MOST_WALKED).count();
     return walked < MOST_WALKED ? (int) walked : inner.countBetween(key, from, to);
+  }
+
+  /** A loop mostly finds its items near an end. There it would pass all that it has removed before. */
+  @Override
+  public void search(KeyName key, Search search, Consumer<KeyElement> found) {
+    if (listings < DIRECT_LISTINGS) {
+      listings++;
+      inner.search(key, search, found);
+      return;
+    }
+    var items = between(key, search.from(), search.to(), search.isDescending(), 0).iterator();
+    long matches = 0;
+    for (int walked = 1; matches < search.wanted() && items.hasNext(); walked++) {
+      var item = items.next();
+      if (search.matches(item)) {
+        found.accept(item);
+        matches++;
+      }
+      if (walked == MOST_WALKED && matches < search.wanted()) {
+        inner.search(key, search.behind(item, matches), found);
+        return;
+      }
+    }
+  }
+
+  @Override
+  public Optional<KeyElement> at(KeyName key, int rank) {
+    return inner.at(key, rank);
   }
 
   private void onGrowth(long moreBytes) {

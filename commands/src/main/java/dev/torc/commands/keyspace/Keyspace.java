@@ -5,6 +5,7 @@ import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.command.option.Glob;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -27,6 +28,34 @@ public interface Keyspace {
    * @param next the cursor of the next page; 0 after the last one
    */
   record Page<T>(List<T> items, long next) {}
+
+  /**
+   * A search for items of a list, from one position to before a later one.
+   *
+   * @param wanted it ends after so many matches, at least 1
+   */
+  record Search(SortPosition from, SortPosition to, boolean isDescending, Bytes value, long wanted) {
+    public boolean matches(KeyElement item) {
+      return item.payload().isEqualTo(value);
+    }
+
+    /** The same search if it ends with this item. */
+    public Search upTo(KeyElement item) {
+      return new Search(isDescending ? item.position() : from, isDescending ? to : item.position().next(), isDescending,
+          value, wanted);
+    }
+
+    /** The rest of the search behind this item, after so many matches. */
+    Search behind(KeyElement item, long matches) {
+      return new Search(isDescending ? from : item.position().next(), isDescending ? item.position() : to, isDescending,
+          value, wanted - matches);
+    }
+
+    /** @param items all of its range that may match, in its direction */
+    public void among(Stream<KeyElement> items, Consumer<KeyElement> found) {
+      items.filter(this::matches).limit(wanted).forEachOrdered(found);
+    }
+  }
 
   Optional<Root> root(KeyName key);
 
@@ -121,6 +150,15 @@ public interface Keyspace {
 
   /** The number of elements of a sorted set, a list or a stream from one position to before a later one. */
   int countBetween(KeyName key, SortPosition from, SortPosition to);
+
+  /**
+   * The element with a rank below {@link #count}. Fields and members of a set have their ranks in any one order. Empty
+   * after a guess, or if the keyspace reads at a weak level and the element is gone.
+   */
+  Optional<KeyElement> at(KeyName key, int rank);
+
+  /** Passes on the items of a list that have a value. The others are not read. The consumer does not write. */
+  void search(KeyName key, Search search, Consumer<KeyElement> found);
 
   /** The names of the fields of a hash that expire at this time or earlier, as many as one command deletes. */
   List<Bytes> expired(KeyName key, long nowMillis);

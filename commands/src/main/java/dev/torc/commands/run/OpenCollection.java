@@ -8,6 +8,7 @@ import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Draw;
+import dev.torc.protocol.collection.PositionSearch;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.ListCommand;
@@ -32,8 +33,10 @@ public final class OpenCollection {
   private static final int SHORT_BYTES = 64;
   private static final int PAGE = 1_000;
   private static final long PAGE_BYTES = 2 << 20;
-  /** A random element is one of so many behind a random cursor. The first one alone would favour large gaps. */
-  private static final int SAMPLE = 16;
+  /** So few elements are read at once. */
+  private static final int FEW = 16;
+  /** If so many rounds of draws have not found enough elements, all are read. */
+  private static final int MAX_DRAW_ROUNDS = 32;
 
   private final CommandRun run;
   private final Keyspace keyspace;
@@ -209,7 +212,7 @@ public final class OpenCollection {
     var all = new ArrayList<>(first.items());
     long next = first.next();
     while (next != 0 && all.stream().allMatch(OpenCollection::isShort)) {
-      var more = keyspace.elements(key, next, SAMPLE + 2 * all.size());
+      var more = keyspace.elements(key, next, FEW + 2 * all.size());
       if (!more.items().stream().allMatch(OpenCollection::isShort)) {
         return first;
       }
@@ -259,31 +262,40 @@ public final class OpenCollection {
   /** Random elements. It reads the whole collection only if that is small, or if the reply has a large part of it. */
   public List<KeyElement> draw(Draw draw) {
     long wanted = Math.abs(draw.count());
-    if (count() <= SAMPLE || wanted >= count() / 3) {
-      var drawn = draw.from(all(), run.input().random());
-      if (draw.count() < 0) {
-        drawn.forEach(run::counted);
+    int count = count();
+    if (count > FEW && wanted < count / 3) {
+      var drawn = drawRanks((int) wanted, count, draw.count() < 0);
+      if (drawn.size() == wanted || keyspace.hasGuessed()) {
+        return drawn;
       }
-      return drawn;
     }
-    var drawn = new ArrayList<KeyElement>();
-    var names = new TreeSet<Bytes>();
-    while (drawn.size() < wanted) {
-      var element = kept(random());
-      if (draw.count() < 0 || names.add(element.name())) {
-        drawn.add(element);
-      }
+    var drawn = draw.from(all(), run.input().random());
+    if (draw.count() < 0) {
+      drawn.forEach(run::counted);
     }
     return drawn;
   }
 
-  private KeyElement random() {
+  /** Each round asks for all lacking elements, so that they are fetched together. A rank may have no element. */
+  private List<KeyElement> drawRanks(int wanted, int count, boolean mayRepeat) {
     var random = run.input().random();
-    var sample = new ArrayList<>(keyspace.elements(key, random.nextLong(), SAMPLE).items());
-    if (sample.size() < SAMPLE) {
-      sample.addAll(keyspace.elements(key, 0, SAMPLE - sample.size()).items());
+    var drawn = new ArrayList<KeyElement>();
+    var names = new TreeSet<Bytes>();
+    for (int round = 0; round < MAX_DRAW_ROUNDS && drawn.size() < wanted; round++) {
+      if (round > 0 && keyspace.hasGuessed()) {
+        break;
+      }
+      var ranks = new TreeSet<Integer>();
+      for (int lacking = wanted - drawn.size(); lacking > 0;) {
+        int rank = random.nextInt(count);
+        if (mayRepeat || ranks.add(rank)) {
+          lacking--;
+          keyspace.at(key, rank).filter(element -> mayRepeat || names.add(element.name()))
+              .ifPresent(element -> drawn.add(kept(element)));
+        }
+      }
     }
-    return sample.get(random.nextInt(sample.size()));
+    return drawn;
   }
 
   // ---- sorted sets and lists
@@ -323,7 +335,30 @@ public final class OpenCollection {
 
   /** The number of elements from one position to before the other. */
   public int countBetween(SortPosition from, SortPosition to) {
-    return exists ? new RangeCount(keyspace, key).between(from, to) : 0;
+    return exists && from.compareTo(to) < 0 ? keyspace.countBetween(key, from, to) : 0;
+  }
+
+  /** The matches in a list, with only the sizes of their values. */
+  public List<KeyElement> search(PositionSearch search) {
+    int count = count();
+    long skipped = Math.abs(search.rank()) - 1;
+    if (skipped < 0 || skipped >= count) {
+      return List.of();
+    }
+    boolean isFromRight = search.rank() < 0;
+    var all = new Keyspace.Search(SortPosition.FIRST, SortPosition.END, isFromRight, search.element(),
+        search.count() == 0 ? count : skipped + Math.min(search.count(), count));
+    var limited = search.longest() == 0 || search.longest() >= count
+        ? all
+        : fromEnd(isFromRight, search.longest() - 1).findFirst().map(all::upTo).orElse(all);
+    var found = new ArrayList<KeyElement>();
+    var left = new long[] {skipped};
+    keyspace.search(key, limited, item -> {
+      if (left[0]-- <= 0) {
+        found.add(run.counted(item.withoutValue()));
+      }
+    });
+    return found;
   }
 
   public void push(ListCommand.Side side, Bytes value) {

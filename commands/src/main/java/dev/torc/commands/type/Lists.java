@@ -20,9 +20,6 @@ import java.util.stream.Stream;
 
 /** Commands on lists. A search reads from its end of the list up to its last match. */
 public record Lists(CommandRun run) {
-  /** @param index from the left */
-  private record Match(KeyElement item, long index) {}
-
   public RespValue execute(ListCommand command) {
     return switch (command) {
       case ListCommand.Range range -> {
@@ -41,8 +38,7 @@ public record Lists(CommandRun run) {
       case ListCommand.Trim trim -> trim(trim);
       case ListCommand.Rem rem -> {
         var list = open(rem.key());
-        yield RespValue
-            .integer(list.removeFound(search(list, rem.search()).stream().map(Match::item).toList(), "lrem"));
+        yield RespValue.integer(list.removeFound(list.search(rem.search()), "lrem"));
       }
       case ListCommand.Pop pop -> {
         var list = open(pop.key());
@@ -80,28 +76,18 @@ public record Lists(CommandRun run) {
         .flatMap(item -> Stream.of(item.name(), item.value())).map(RespValue::bulk).toList());
   }
 
-  private List<Match> search(OpenCollection list, PositionSearch search) {
-    boolean isFromRight = search.rank() < 0;
-    int count = list.count();
-    if (count == 0) {
-      return List.of();
-    }
-    long wanted = search.count() == 0 ? count : search.count();
-    long skipped = Math.abs(search.rank()) - 1;
-    var items = list.fromEnd(isFromRight, 0).limit(search.longest() == 0 ? count : search.longest()).iterator();
-    var found = new ArrayList<Match>();
-    for (int read = 0; found.size() < wanted && items.hasNext(); read++) {
-      var item = items.next();
-      if (item.payload().isEqualTo(search.element()) && skipped-- <= 0) {
-        found.add(new Match(run.counted(item.withoutValue()), isFromRight ? count - 1 - read : read));
-      }
-    }
-    return found;
-  }
-
+  /** Counts the items from each match to the next one. */
   private RespValue positions(ListCommand.Position position) {
-    var found = search(view(position.key()), position.search()).stream().map(it -> RespValue.integer(it.index))
-        .toList();
+    var list = view(position.key());
+    boolean isFromRight = position.search().rank() < 0;
+    var found = new ArrayList<RespValue>();
+    var last = isFromRight ? SortPosition.END : SortPosition.FIRST;
+    long index = isFromRight ? list.count() : 0;
+    for (var item : list.search(position.search())) {
+      index += isFromRight ? -list.countBetween(item.position(), last) : list.countBetween(last, item.position());
+      last = item.position();
+      found.add(RespValue.integer(index));
+    }
     return position.isArray() ? RespValue.array(found) : found.stream().findFirst().orElse(RespValue.NIL);
   }
 
@@ -124,11 +110,11 @@ public record Lists(CommandRun run) {
 
   private RespValue insert(ListCommand.Insert insert) {
     var list = open(insert.key());
-    var pivots = search(list, PositionSearch.first(insert.pivot()));
+    var pivots = list.search(PositionSearch.first(insert.pivot()));
     if (pivots.isEmpty()) {
       return RespValue.integer(list.exists() ? -1 : 0);
     }
-    var pivot = pivots.getFirst().item.position();
+    var pivot = pivots.getFirst().position();
     list.insert(insert.isBefore() ? pivot : pivot.next(), insert.element());
     list.emit("linsert");
     return RespValue.integer(list.count());

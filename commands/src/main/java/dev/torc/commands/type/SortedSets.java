@@ -82,8 +82,10 @@ public record SortedSets(CommandRun run) {
   private RespValue rank(SortedSetCommand.Rank rank) {
     var set = view(rank.key());
     return set.find(rank.member()).map(member -> {
-      int before = set.countBetween(SortPosition.FIRST, member.position());
-      return rank.reply(rank.isReversed() ? set.count() - 1 - before : before, member.asScored().score());
+      int before = rank.isReversed()
+          ? set.countBetween(member.position().next(), SortPosition.END)
+          : set.countBetween(SortPosition.FIRST, member.position());
+      return rank.reply(before, member.asScored().score());
     }).orElse(rank.absent());
   }
 

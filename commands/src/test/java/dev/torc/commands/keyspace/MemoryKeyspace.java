@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A keyspace in memory. With the interpreter it behaves as one Redis server, so it serves as a model. */
@@ -227,6 +228,16 @@ public final class MemoryKeyspace implements Keyspace {
   @Override
   public int countBetween(KeyName key, SortPosition from, SortPosition to) {
     return stored(key).inOrder.subMap(from, to).size();
+  }
+
+  @Override
+  public Optional<KeyElement> at(KeyName key, int rank) {
+    return stored(key).inOrder.values().stream().skip(rank).findFirst();
+  }
+
+  @Override
+  public void search(KeyName key, Search search, Consumer<KeyElement> found) {
+    search.among(between(key, search.from(), search.to(), search.isDescending(), 0), found);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.CollectionState;
@@ -81,8 +82,8 @@ final class CollectionCount {
   private long orderBytes;
   private NameBounds names = NameBounds.NONE;
 
-  /** Null until a read skips many elements. */
-  private Segments segments;
+  /** Null until a read skips or counts many elements. */
+  private Positions positions;
   /** How many deleted entries of the index reads have passed, beyond one time for each. */
   private long wasted;
   /** Whether it has followed only a part of a trimming. */
@@ -198,7 +199,7 @@ final class CollectionCount {
       return names.excludes(id);
     }
     return records == count && orders != null && (type == ValueType.HASH || type == ValueType.SET)
-        && Collections.binarySearch(orders, OrderIndex.orderByPlace(id)) < 0;
+        && Collections.binarySearch(orders, Selected.Range.orderByPlace(id)) < 0;
   }
 
   private boolean hasNameAtEnd(Bytes id) {
@@ -231,9 +232,22 @@ final class CollectionCount {
     return orders == null && isAllLive() && 2 * count <= MOST_LISTED && 2 * orderBytes <= MOST_LISTED_BYTES;
   }
 
-  Segments segments() {
-    segments = segments == null ? new Segments(count) : segments;
-    return segments;
+  /** Null if there are none. */
+  Positions positions() {
+    return positions;
+  }
+
+  Positions makePositions() {
+    positions = positions == null || positions.count() != count ? new Positions(count) : positions;
+    return positions;
+  }
+
+  void dropPositions() {
+    positions = null;
+  }
+
+  boolean hasOvergrownSegments() {
+    return positions != null && isComplete() && positions.hasOvergrown();
   }
 
   /** A read has passed so many deleted entries of the index. */
@@ -266,9 +280,9 @@ final class CollectionCount {
     return isComplete() && isExpiryLoose;
   }
 
+  /** Without the positions. */
   long memoryBytes() {
-    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count)
-        + (segments == null ? 0 : segments.memoryBytes());
+    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count);
   }
 
   /**
@@ -406,8 +420,8 @@ final class CollectionCount {
     count++;
     orderBytes += order.size();
     reach(order);
-    if (segments != null) {
-      segments.add(order, 1);
+    if (positions != null) {
+      positions.add(order, 1);
     }
     if (count > MOST_LISTED || orderBytes > MOST_LISTED_BYTES) {
       orders = null;
@@ -421,8 +435,8 @@ final class CollectionCount {
     orderBytes -= order.size();
     left += isIndexed ? 1 : 0;
     wasted = Math.max(wasted - 1, -MOST_WASTED);
-    if (segments != null) {
-      segments.add(order, -1);
+    if (positions != null) {
+      positions.add(order, -1);
     }
     int at = orders == null ? -1 : Collections.binarySearch(orders, order);
     if (count == 0) {
@@ -439,7 +453,7 @@ final class CollectionCount {
     first = null;
     end = null;
     left = 0;
-    segments = null;
+    positions = null;
     orders = new ArrayList<>();
     orderBytes = 0;
   }

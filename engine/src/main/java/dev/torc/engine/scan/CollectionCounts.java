@@ -63,9 +63,10 @@ public final class CollectionCounts {
   private final RecentElements recent = new RecentElements();
   /** The one that was used last comes last. */
   private final Map<Id, CollectionCount> counts = new LinkedHashMap<>(16, 0.75f, true);
+  private final PositionCache<Id> positioned;
   /** What the present commit changes. */
   private Map<Id, CollectionCount> changed = new HashMap<>();
-  /** Those whose bounds are read again after the present batch. */
+  /** Those whose bounds or segments are read again after the present batch. */
   private final List<Id> loose = new ArrayList<>();
   private long bytes;
   private boolean isStored;
@@ -79,6 +80,7 @@ public final class CollectionCounts {
     this.shard = shard;
     var config = database.config();
     this.mostBytes = Math.max(LEAST_BYTES, config.hotRecordsBytes() / config.shards() / PART_OF_HOT_RECORDS);
+    this.positioned = new PositionCache<>(mostBytes);
   }
 
   /** Whether the cluster has reached format 3. */
@@ -87,6 +89,7 @@ public final class CollectionCounts {
   /** Called when the database was opened again, and when it has got the table. */
   public void load(Tables tables) throws RocksDBException {
     counts.clear();
+    positioned.clear();
     changed.clear();
     loose.clear();
     bytes = 0;
@@ -98,6 +101,7 @@ public final class CollectionCounts {
   /** The records of a slot on disk are not those that were written. Writes the batch, without what was derived. */
   public void removeSlot(int slot, Tables tables, WriteBatch batch) throws RocksDBException {
     counts.clear();
+    positioned.clear();
     bytes = 0;
     if (isStored) {
       tables.deleteSlot(batch, Table.SUMMARIES, slot);
@@ -182,7 +186,7 @@ public final class CollectionCounts {
           count.change(key, element.id(), StoredRecord.EMPTY, element.record());
           if (isStored) {
             OrderIndex.write(tables, batch, count.collection(), count.type(),
-                new Element(element.id(), StoredRecord.EMPTY), element.record());
+                new Element(element.id(), StoredRecord.EMPTY), element.record(), database.format());
           }
           return true;
         }));
@@ -293,7 +297,7 @@ public final class CollectionCounts {
       OrderIndex.begin(tables, batch, count);
     }
     if (isStored ? count.isIndexed() : hasIndex(type)) {
-      OrderIndex.write(tables, batch, collection, type, new Element(id, before), now);
+      OrderIndex.write(tables, batch, collection, type, new Element(id, before), now, database.format());
     }
     if (count != null && element.place() < count.nextPlace()) {
       count.change(element, id, before, now);
@@ -306,7 +310,7 @@ public final class CollectionCounts {
    */
   private CollectionCount changing(Id id, VersionVector deleted, Tables tables) throws RocksDBException {
     var count = changed.get(id);
-    if (count == null && (isStored || counts.containsKey(id))) {
+    if (count == null && (isStored || counts.containsKey(id) || positioned.find(id) != null)) {
       count = of(id.collection, id.type, deleted, LOOKS_BESIDE_WRITE, new RecordReader(cache, tables));
       changed.put(id, count);
     }
@@ -345,7 +349,7 @@ public final class CollectionCounts {
     if (!changed.isEmpty()) {
       changed.forEach((id, count) -> {
         keep(id, count);
-        if (hasIndex(id.type) && (count.hasLooseBounds() || count.hasLooseExpiry())) {
+        if (hasIndex(id.type) && (count.hasLooseBounds() || count.hasLooseExpiry() || count.hasOvergrownSegments())) {
           loose.add(id);
         }
       });
@@ -361,7 +365,7 @@ public final class CollectionCounts {
 
   /**
    * Reads the ends of collections that many elements have left, and stores them. So no later read passes many deleted
-   * entries of the index, also after a restart. Called after a batch.
+   * entries of the index, also after a restart. Also cuts the segments that have grown. Called after a batch.
    */
   public void narrow(Tables tables) {
     for (int i = 0; i < loose.size(); i++) {
@@ -378,6 +382,10 @@ public final class CollectionCounts {
   }
 
   private void narrow(CollectionCount count, RecordReader reader) throws RocksDBException {
+    if (count.hasOvergrownSegments()) {
+      new Ranks(count, reader).cutOvergrown();
+      account(count);
+    }
     if (count.hasLooseExpiry() && count.type() == ValueType.HASH) {
       count.onNextExpiry(count.summary().nextExpiryMillis());
       readEnd(count, false, reader);
@@ -401,12 +409,13 @@ public final class CollectionCounts {
 
   private static void readEnd(CollectionCount count, boolean isLast, RecordReader reader) throws RocksDBException {
     new OrderScan(count, new Selected.Range(count.type(), Optional.empty(), Optional.empty(), isLast, 0, 1, List.of()),
-        reader).survey(0, List.of());
+        List.of(), reader).survey(0, List.of());
   }
 
   /** The count as it was left. Without a row, a shard that has read all its records has no such element. */
   private CollectionCount find(Id id, RecordReader reader) throws RocksDBException {
     var count = counts.get(id);
+    count = count == null ? positioned.find(id) : count;
     if (count == null) {
       var row = isStored && cache.mayHaveElements(id.collection)
           ? reader.tables().summary(OrderKey.ofCollection(id.collection, id.type))
@@ -438,11 +447,13 @@ public final class CollectionCounts {
     count.cachedBytes = count.memoryBytes();
     bytes += count.cachedBytes;
     while (bytes > mostBytes && counts.size() > 1) {
-      evict(counts.keySet().iterator().next());
+      bytes -= counts.remove(counts.keySet().iterator().next()).cachedBytes;
     }
+    positioned.account(id, count);
   }
 
   private void evict(Id id) {
+    positioned.remove(id);
     var former = counts.remove(id);
     bytes -= former == null ? 0 : former.cachedBytes;
   }

@@ -99,16 +99,17 @@ final class CollectionReads {
 
   private StoreAnswer range(StoredRecord root, CollectionCount own, Selected.Range range, CollectionCount count)
       throws RocksDBException {
-    return count.isComplete() && canList(range, count)
-        ? seen(count.collection(), root, own, range.apart(),
-            survey(count, range, elements(count.collection(), range.apart()), List.of()).withSum(0))
-        : COUNTING;
+    if (!count.isComplete() || !canList(range, count)) {
+      return COUNTING;
+    }
+    var survey = survey(count, range, elements(count.collection(), range.apart()), List.of());
+    return survey.isCounted() ? seen(count.collection(), root, own, range.apart(), survey.withSum(0)) : COUNTING;
   }
 
   /** Fields are indexed by their expiry from format 3 on. */
   private boolean canList(Selected.Range range, CollectionCount count) {
     return range.isWhole() || counts.hasIndex(range.type())
-        || count.isComplete() && count.summary().nextExpiryMillis() == Summary.NO_EXPIRY;
+        || (range.isOfExpiries() && count.isComplete() && count.summary().nextExpiryMillis() == Summary.NO_EXPIRY);
   }
 
   /** The record of the key with a survey of its elements. */
@@ -139,7 +140,7 @@ final class CollectionReads {
       return new Survey(count.isComplete(), sum, elements, List.of(), Optional.empty(), changed);
     }
     counts.list(count, reader);
-    var survey = new OrderScan(count, range, reader).survey(sum, changed);
+    var survey = new OrderScan(count, range, apart, reader).survey(sum, changed);
     counts.onRead(count);
     return survey;
   }

@@ -6,6 +6,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -81,7 +82,7 @@ final class ElementPage {
         looks++;
         last = OrderIndex.place(order);
         if (cursor.state() != OrderCursor.State.DEAD) {
-          addIfLive(OrderIndex.id(page.type(), order), count);
+          addIfLive(OrderIndex.id(page.type(), order), IndexEntry.record(cursor.entry()), count);
         }
       }
     }
@@ -97,13 +98,14 @@ final class ElementPage {
         return last;
       }
       last = Key.place(id);
-      addIfLive(id, count);
+      addIfLive(id, null, count);
     }
     return Key.LAST_PLACE;
   }
 
-  private void addIfLive(Bytes id, CollectionCount count) throws RocksDBException {
-    var element = new Element(id, reader.record(collection.element(id), count.count()));
+  /** @param known null if the record must be read */
+  private void addIfLive(Bytes id, StoredRecord known, CollectionCount count) throws RocksDBException {
+    var element = new Element(id, known != null ? known : reader.record(collection.element(id), count.count()));
     if (element.live(count.deleted(), 0).isPresent()) {
       add(element);
     }

@@ -1,7 +1,6 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Dot;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.TableCursor;
@@ -11,7 +10,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -33,9 +31,9 @@ abstract class OrderCursor implements AutoCloseable {
 
   abstract State state();
 
-  /** The dot of the element's only value; empty if its record must be read for that. */
-  Optional<Dot> dot() {
-    return Optional.empty();
+  /** The {@link IndexEntry} of the element. */
+  byte[] entry() {
+    return IndexEntry.ASK_RECORD;
   }
 
   @Override
@@ -122,6 +120,8 @@ abstract class OrderCursor implements AutoCloseable {
     private final ReadOptions options;
     private final TableCursor entries;
     private boolean hasBegun;
+    /** Null until it is asked for. */
+    private byte[] entry;
 
     private InIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed, Tables tables) {
       this.count = count;
@@ -147,6 +147,7 @@ abstract class OrderCursor implements AutoCloseable {
         entries.seekToFirst();
       }
       hasBegun = true;
+      entry = null;
       return entries.isValid();
     }
 
@@ -157,12 +158,13 @@ abstract class OrderCursor implements AutoCloseable {
 
     @Override
     State state() {
-      return isAllLive ? State.LIVE : OrderIndex.state(entries.value(), count.deleted());
+      return isAllLive ? State.LIVE : IndexEntry.state(entry(), count.deleted());
     }
 
     @Override
-    Optional<Dot> dot() {
-      return OrderIndex.dot(entries.value());
+    byte[] entry() {
+      entry = entry == null ? entries.value() : entry;
+      return entry;
     }
 
     @Override

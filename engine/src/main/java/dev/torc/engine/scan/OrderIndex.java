@@ -3,21 +3,15 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Publication;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -31,28 +25,21 @@ import org.rocksdb.WriteBatch;
  *
  * <p>
  * A deletion of the whole key writes only the record of the key. So the index still has the deleted elements until they
- * are dropped. An entry has the dot of its value, which tells whether that deletion has removed it. An element with
- * several concurrent values has an entry without a dot for each of them. Then its record decides.
+ * are dropped. An {@link IndexEntry} has the dot of its value, which tells whether that deletion has removed it. An
+ * element with several concurrent values has an entry without a dot for each of them. Then its record decides.
  */
 final class OrderIndex {
   /** The entries by expiry are stored as those of this type, which has no elements. */
   static final ValueType EXPIRING = ValueType.STRING;
-  private static final byte[] ASK_RECORD = {};
-  private static final int DOT_BYTES = 2 * Long.BYTES;
   private static final int PLACE_BYTES = 3;
 
   private OrderIndex() {}
 
   /** Where an element with this value is in the index. */
   static Bytes order(ValueType type, Bytes id, Content value) {
-    return Selected.Range.isOrdered(type) ? Element.order(type, Element.name(id), value.payload()) : orderByPlace(id);
-  }
-
-  /** The same for a field or a member of a set. */
-  static Bytes orderByPlace(Bytes id) {
-    var order = withPlace(Key.place(id), id.size() - 1);
-    System.arraycopy(id.array(), 1, order, PLACE_BYTES, id.size() - 1);
-    return Bytes.of(order);
+    return Selected.Range.isOrdered(type)
+        ? Element.order(type, Element.name(id), value.payload())
+        : Selected.Range.orderByPlace(id);
   }
 
   /** The id of the element with this order. */
@@ -63,15 +50,7 @@ final class OrderIndex {
 
   /** The least order of a field or a member of a set with this place. */
   static Bytes at(int place) {
-    return Bytes.of(withPlace(place, 0));
-  }
-
-  private static byte[] withPlace(int place, int moreBytes) {
-    var order = new byte[PLACE_BYTES + moreBytes];
-    order[0] = (byte) (place >>> 16);
-    order[1] = (byte) (place >>> 8);
-    order[2] = (byte) place;
-    return order;
+    return Bytes.of(new byte[] {(byte) (place >>> 16), (byte) (place >>> 8), (byte) place});
   }
 
   /** The place of a field or a member of a set. */
@@ -79,12 +58,16 @@ final class OrderIndex {
     return (order.at(0) & 0xff) << 16 | (order.at(1) & 0xff) << 8 | order.at(2) & 0xff;
   }
 
-  /** Updates the entries of an element after a change of its record. */
-  static void write(Tables tables, WriteBatch batch, Key collection, ValueType type, Element before, StoredRecord now)
-      throws RocksDBException {
-    var entries = entries(collection, type, before.id(), now);
+  /**
+   * Updates the entries of an element after a change of its record.
+   *
+   * @param format of the cluster
+   */
+  static void write(Tables tables, WriteBatch batch, Key collection, ValueType type, Element before, StoredRecord now,
+      int format) throws RocksDBException {
+    var entries = entries(collection, type, before.id(), now, IndexEntry.of(type, now, format));
     if (tables.has(Table.ORDER)) {
-      for (var former : entries(collection, type, before.id(), before.record())) {
+      for (var former : entries(collection, type, before.id(), before.record(), IndexEntry.ASK_RECORD)) {
         if (entries.stream().noneMatch(it -> it.key.equals(former.key))) {
           tables.delete(batch, Table.ORDER, former.key.array());
         }
@@ -99,25 +82,24 @@ final class OrderIndex {
   static void begin(Tables tables, WriteBatch batch, CollectionCount count) throws RocksDBException {
     var head = OrderKey.ofCollection(count.collection(), count.type());
     for (var order : count.orders()) {
-      tables.put(batch, Table.ORDER, OrderKey.of(head, order), ASK_RECORD);
+      tables.put(batch, Table.ORDER, OrderKey.of(head, order), IndexEntry.ASK_RECORD);
     }
     count.onIndexed();
   }
 
   private record Entry(Bytes key, Bytes value) {}
 
-  private static List<Entry> entries(Key collection, ValueType type, Bytes id, StoredRecord record) {
+  private static List<Entry> entries(Key collection, ValueType type, Bytes id, StoredRecord record, byte[] value) {
     var entries = new ArrayList<Entry>(2);
     for (var sibling : record.siblings()) {
       var content = sibling.content();
       if (content.isTombstone()) {
         continue;
       }
-      entries.add(entry(collection, type, order(type, id, content),
-          record.siblings().size() == 1 ? bytes(sibling) : ASK_RECORD));
+      entries.add(entry(collection, type, order(type, id, content), value));
       if (type == ValueType.HASH && content.expiresAtMillis() != Content.NEVER) {
         entries.add(entry(collection, EXPIRING,
-            Selected.Range.orderOfField(content.expiresAtMillis(), Element.name(id)), ASK_RECORD));
+            Selected.Range.orderOfField(content.expiresAtMillis(), Element.name(id)), IndexEntry.ASK_RECORD));
       }
     }
     return entries;
@@ -125,29 +107,5 @@ final class OrderIndex {
 
   private static Entry entry(Key collection, ValueType type, Bytes order, byte[] value) {
     return new Entry(Bytes.of(OrderKey.of(OrderKey.ofCollection(collection, type), order)), Bytes.of(value));
-  }
-
-  /** The dot of the element's only value, and one more byte if a publication has written it. */
-  private static byte[] bytes(Sibling value) {
-    return ByteBuffer.allocate(DOT_BYTES + (value.content().isPublished() ? 1 : 0)).putLong(value.dot().actor())
-        .putLong(value.dot().hlc()).array();
-  }
-
-  /** Empty if the entry has none, or if a publication has written the value. */
-  static Optional<Dot> dot(byte[] entry) {
-    var bytes = ByteBuffer.wrap(entry);
-    return entry.length == DOT_BYTES ? Optional.of(new Dot(bytes.getLong(), bytes.getLong())) : Optional.empty();
-  }
-
-  /** What an entry says of its element. */
-  static OrderCursor.State state(byte[] entry, VersionVector deleted) {
-    if (entry.length == 0) {
-      return OrderCursor.State.UNKNOWN;
-    }
-    var bytes = ByteBuffer.wrap(entry);
-    var dot = new Dot(bytes.getLong(), bytes.getLong());
-    return deleted.covers(dot) || entry.length > DOT_BYTES && !Publication.of(dot).isShown(deleted)
-        ? OrderCursor.State.DEAD
-        : OrderCursor.State.LIVE;
   }
 }

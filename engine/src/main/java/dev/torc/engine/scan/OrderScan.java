@@ -4,6 +4,7 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -14,63 +15,120 @@ import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
 /**
- * Reads a range of one collection: elements of a sorted set or list in their order, or fields in the order of their
- * expiry. It looks at a limited number of entries. So a page may be short or empty without being the last one.
+ * Reads a range of one collection with one iterator: elements in the order of the index, or fields in the order of
+ * their expiry. It skips and counts by {@link Ranks}. It looks at a limited number of entries. So a page may be short
+ * or empty without being the last one.
  */
 final class OrderScan {
-  private static final int LOOKS = 50_000;
-  /** A record is read to list an element, which takes longer than to pass an entry. */
-  private static final int LOOKS_FOR_RECORD = 20;
+  /** One step passes so many entries, which takes about 5 ms. */
+  static final int LOOKS = 20_000;
+  /** To read a record takes longer than to pass an entry. */
+  static final int LOOKS_FOR_RECORD = 8;
+  /** Positions are not made to skip or count so few elements. */
+  private static final int SHORT_WALK = 256;
 
   private final CollectionCount count;
   private final Selected.Range range;
+  private final List<Element> apart;
   private final RecordReader reader;
   private final List<Element> listed = new ArrayList<>();
+  // What is left of the range. The end of the collection is null.
+  private Bytes from;
+  private Bytes to;
   private long passed;
   private long bytes;
   private int looks;
   /** The first element that exists, also if it is apart. */
   private Bytes outermost;
 
-  OrderScan(CollectionCount count, Selected.Range range, RecordReader reader) {
+  /** @param apart the elements that the range leaves out */
+  OrderScan(CollectionCount count, Selected.Range range, List<Element> apart, RecordReader reader) {
     this.count = count;
     this.range = range;
+    this.apart = apart;
     this.reader = reader;
+    this.from = range.from().orElse(Bytes.EMPTY);
+    this.to = range.to().orElse(null);
   }
 
-  /** @param sum of all elements that are not apart */
+  /**
+   * The survey is not counted if the positions need further steps.
+   *
+   * @param sum of all elements that are not apart
+   */
   Survey survey(long sum, List<Bytes> changed) throws RocksDBException {
-    var from = range.from().orElse(Bytes.EMPTY);
-    var to = range.to().orElse(null);
-    if (skipped() > Segments.SIZE && !isOfFields() && range.apart().isEmpty() && count.isAllLive()
-        && count.orders() == null) {
-      var skip = count.segments().new Skip(count, from, to, range.isReversed(), reader);
-      skip.pass(skipped(), LOOKS);
-      passed = skip.passed;
-      looks = skip.looks;
-      from = skip.from;
-      to = skip.to;
+    try {
+      var next = scan();
+      return new Survey(count.isComplete(), sum, passed, listed, next, changed);
+    } catch (Ranks.Unfinished later) {
+      return new Survey(false, sum, 0, List.of(), Optional.empty(), changed);
     }
+  }
+
+  /** Returns where the next page begins. */
+  private Optional<Bytes> scan() throws RocksDBException {
+    if (isOfFields() || !count.isComplete() || count.orders() != null || (to != null && from.compareTo(to) >= 0)) {
+      return walk(LOOKS);
+    }
+    boolean hasPositions = count.positions() != null;
+    if (range.limit() == 0) {
+      if (hasPositions || walk(SHORT_WALK).isPresent()) {
+        passAll(new Ranks(count, reader));
+      }
+      return Optional.empty();
+    }
+    long jumped = range.skipped() - apart.size();
+    return jumped <= (hasPositions ? Positions.SIZE : SHORT_WALK) || jump(jumped) ? walk(LOOKS) : Optional.empty();
+  }
+
+  private void passAll(Ranks ranks) throws RocksDBException {
+    passed = ranks.before(to, false) - ranks.before(from, to == null) - apartBetween(from, to);
+  }
+
+  /** Passes so many elements, those that are apart included. False if the range has no further one. */
+  private boolean jump(long elements) throws RocksDBException {
+    var ranks = new Ranks(count, reader);
+    long bounded = Math.min(elements, count.count());
+    var reached = ranks
+        .orderAt(range.isReversed() ? ranks.before(to, true) - 1 - bounded : ranks.before(from, false) + bounded);
+    if (reached == null || !range.includes(reached)) {
+      passAll(ranks);
+      return false;
+    }
+    if (range.isReversed()) {
+      passed = elements - apartBetween(Survey.behind(reached), to);
+      to = Survey.behind(reached);
+    } else {
+      passed = elements - apartBetween(from, reached);
+      from = reached;
+    }
+    return true;
+  }
+
+  private long apartBetween(Bytes low, Bytes high) {
+    return apart.isEmpty()
+        ? 0
+        : apart.stream().flatMap(element -> order(element).stream())
+            .filter(order -> low.compareTo(order) <= 0 && (high == null || order.compareTo(high) < 0)).count();
+  }
+
+  private Optional<Bytes> walk(int maxLooks) throws RocksDBException {
     Optional<Bytes> next;
     try (var cursor = isOfFields()
         ? OrderCursor.ofExpiring(count, from, to, range.isReversed(), reader)
         : OrderCursor.of(count, from, to, range.isReversed(), reader)) {
-      next = read(cursor);
+      next = read(cursor, maxLooks);
     }
     if (count.isComplete() && count.count() > 0) {
-      narrow(from, to, next);
+      narrow(next);
     }
-    return new Survey(count.isComplete(), sum, passed, listed, next, changed);
+    return next;
   }
 
-  private long skipped() {
-    return range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
-  }
-
-  private boolean isOfFields() { return range.type() == ValueType.HASH; }
+  private boolean isOfFields() { return range.isOfExpiries(); }
 
   /** If the read began at an end of the collection, the next one need not pass the same deleted entries. */
-  private void narrow(Bytes from, Bytes to, Optional<Bytes> next) {
+  private void narrow(Optional<Bytes> next) {
     if (range.isReversed()) {
       if (!isOfFields() && (to == null || to.compareTo(count.end()) >= 0)) {
         Optional.ofNullable(outermost).map(Survey::behind).or(() -> next).ifPresent(count::onEnd);
@@ -89,56 +147,57 @@ final class OrderScan {
     }
   }
 
-  /** Returns where the next page begins. */
-  private Optional<Bytes> read(OrderCursor cursor) throws RocksDBException {
-    long skipped = skipped();
-    boolean needsNames = !range.apart().isEmpty();
+  private Optional<Bytes> read(OrderCursor cursor, int maxLooks) throws RocksDBException {
+    long skipped = range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
+    var sought = range.valueHash();
     while (cursor.next()) {
-      if (isFull()) {
+      if (looks >= maxLooks || reader.hasFilledPage(bytes) || (range.limit() > 0 && listed.size() == range.limit())) {
         return Optional.of(range.isReversed() ? Survey.behind(cursor.order()) : cursor.order());
       }
       looks++;
       var state = cursor.state();
-      if (state == OrderCursor.State.LIVE && passed < skipped && outermost != null && !needsNames) {
+      boolean mayBeListed = passed >= skipped
+          && (sought.isEmpty() || IndexEntry.mayHave(cursor.entry(), sought.getAsLong()));
+      if (state == OrderCursor.State.LIVE && !mayBeListed && outermost != null && apart.isEmpty()) {
         passed++;
       } else if (state != OrderCursor.State.DEAD) {
-        look(cursor.order(), state == OrderCursor.State.LIVE, passed >= skipped);
+        look(cursor, state == OrderCursor.State.LIVE, mayBeListed);
       }
     }
     return Optional.empty();
   }
 
-  private boolean isFull() {
-    return looks >= LOOKS || reader.hasFilledPage(bytes) || range.limit() > 0 && listed.size() == range.limit();
-  }
-
-  /** The record of the element is read only if it belongs to the page, or if the entry does not decide. */
-  private void look(Bytes order, boolean isLive, boolean isListed) throws RocksDBException {
+  /** The element gets a record only if it may belong to the page, or if the entry does not decide. */
+  private void look(OrderCursor cursor, boolean isLive, boolean mayBeListed) throws RocksDBException {
+    var order = cursor.order();
     var id = isOfFields()
         ? Element.id(ValueType.HASH, order.slice(Long.BYTES, order.size()))
         : OrderIndex.id(range.type(), order);
-    var element = isLive && !isListed ? null : read(id);
-    if (element != null && !isAt(order, element)) {
+    var known = isLive && mayBeListed ? IndexEntry.record(cursor.entry()) : null;
+    var element = isLive && !mayBeListed ? null : element(id, known);
+    if (element != null && known == null && order(element).filter(order::equals).isEmpty()) {
       return;
     }
     outermost = outermost == null ? order : outermost;
     if (Collections.binarySearch(range.apart(), id) >= 0) {
       return;
     }
-    if (isListed) {
+    if (mayBeListed && range.matches(element, count.deleted())) {
       listed.add(element);
     } else {
       passed++;
     }
   }
 
-  private boolean isAt(Bytes order, Element element) {
-    return element.live(count.deleted(), 0).flatMap(it -> range.order(element.name(), it.content()))
-        .filter(order::equals).isPresent();
+  /** Empty if the element is not live. */
+  private Optional<Bytes> order(Element element) {
+    return element.live(count.deleted(), 0).flatMap(it -> range.order(element.name(), it.content()));
   }
 
-  private Element read(Bytes id) throws RocksDBException {
-    var record = reader.record(count.collection().element(id), Math.min(range.limit(), count.count()));
+  /** @param known null if the record must be read */
+  private Element element(Bytes id, StoredRecord known) throws RocksDBException {
+    long among = range.valueHash().isPresent() ? count.count() : Math.min(range.limit(), count.count());
+    var record = known != null ? known : reader.record(count.collection().element(id), among);
     looks += LOOKS_FOR_RECORD;
     bytes += id.size() + record.heldBytes();
     return new Element(id, record);

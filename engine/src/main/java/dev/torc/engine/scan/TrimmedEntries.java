@@ -89,7 +89,7 @@ final class TrimmedEntries {
   /** The record of the entry, or one with the same dot if the index has it. */
   private static StoredRecord record(OrderCursor cursor, CollectionCount count, Bytes order, RecordReader reader)
       throws RocksDBException {
-    var dot = cursor.dot();
+    var dot = IndexEntry.dot(cursor.entry());
     return dot.isPresent()
         ? new StoredRecord(VersionVector.of(dot.get()), List.of(new Sibling(dot.get(), Content.of(Bytes.EMPTY))))
         : reader.record(count.collection().element(id(order)));

@@ -7,6 +7,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
@@ -16,12 +17,14 @@ import dev.torc.engine.database.Database;
 import dev.torc.engine.table.Table;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -146,7 +149,7 @@ class CollectionReadsTest {
   @Test
   void aSkippedElementIsNotRead() {
     batches.add(KEY, ValueType.LIST, 0, MANY);
-    assertThat(cost(() -> batches.look(KEY, Batches.range(ValueType.LIST, false, 5_000, 1))).gets()).isOne();
+    assertThat(cost(() -> batches.look(KEY, Batches.range(ValueType.LIST, false, 5_000, 1))).gets()).isZero();
   }
 
   /** The positions are compared with a list in memory, while elements come and go. */
@@ -185,9 +188,47 @@ class CollectionReadsTest {
   @ValueSource(booleans = {false, true})
   void aSecondSkipPassesFewEntries(boolean isReversed) {
     batches.add(KEY, ValueType.LIST, 0, MANY);
-    batches.look(KEY, Batches.range(ValueType.LIST, isReversed, 5_500, 1));
-    assertThat(cost(() -> batches.look(KEY, Batches.range(ValueType.LIST, isReversed, 5_000, 1))).passed())
-        .isLessThan(600);
+    batches.look(KEY, Batches.range(ValueType.LIST, false, 4_000, 1));
+    assertThat(cost(() -> batches.look(KEY, Batches.range(ValueType.LIST, isReversed, 3_000, 1))).passed())
+        .isLessThan(100);
+  }
+
+  @Test
+  void writesKeepThePositionsCurrent() {
+    batches.add(KEY, ValueType.SORTED_SET, 0, 1_000);
+    assertThat(batches.look(KEY, below(990)).survey().count()).isEqualTo(990);
+    batches.add(KEY, ValueType.SORTED_SET, 1_000, MANY);
+    batches.remove(KEY, ValueType.SORTED_SET, 100, 600);
+    assertThat(cost(() -> assertThat(batches.look(KEY, below(5_000)).survey().count()).isEqualTo(4_500)).passed())
+        .isLessThan(150);
+  }
+
+  @Test
+  void afterARestartTheIndexIsReadOnceInShortSteps() {
+    batches.add(KEY, ValueType.SORTED_SET, 0, 25_000);
+    restart();
+    var rank = new StoreStep.Look(KEY, below(24_000));
+    var first = cost(() -> assertThat(Scratch.one(store, rank).content()).isInstanceOfSatisfying(
+        StoreAnswer.Failed.class, failed -> assertThat(failed.cause()).isEqualTo(StoreAnswer.Cause.COUNTING)));
+    var second = cost(() -> assertThat(batches.look(KEY, rank.selected()).survey().count()).isEqualTo(24_000));
+    assertThat(first.passed()).isLessThan(21_000);
+    assertThat(first.passed() + second.passed()).isLessThan(24_400);
+    assertThat(cost(() -> batches.look(KEY, below(12_345))).passed()).isLessThan(100);
+  }
+
+  private static Selected.Range below(long score) {
+    return Selected.Range.between(ValueType.SORTED_SET, Optional.empty(), Optional.of(StoredScore.of((double) score)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 200})
+  void aSearchReadsNoItemThatItPasses(int padding) {
+    LongFunction<Bytes> values = number -> Bytes.of("x".repeat(padding) + number);
+    batches.write(KEY, ValueType.LIST, 0, MANY, number -> Content.of(values.apply(number)));
+    var search = Batches.range(ValueType.LIST, false, 0, 1).matching(values.apply(5_000), 9);
+    var cost = cost(() -> assertThat(batches.look(KEY, search).survey().listed()).extracting(Element::id)
+        .containsExactly(Batches.id(ValueType.LIST, 5_000)));
+    assertThat(cost.gets()).as("the match, and the items from before the index").isLessThanOrEqualTo(1 + Summary.FEW);
   }
 
   @Test

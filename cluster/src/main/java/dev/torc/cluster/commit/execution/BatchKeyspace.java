@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.execution;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
@@ -42,6 +44,8 @@ import java.util.stream.Stream;
  */
 final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int LEAST_PAGE = 16;
+  /** So many items that the store passes in a search count as one record. */
+  private static final int PASSED_FOR_RECORD = 4;
 
   /** One command deletes no more expired fields. The next one deletes the rest. */
   private static final int MOST_EXPIRED = 50_000;
@@ -315,14 +319,26 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   StoreAnswer.Seen part(KeyState state, Selected selected) {
+    return partIfThere(state, selected).orElseThrow(Unavailable::new);
+  }
+
+  /** Empty if the part must be fetched. The need is noted then. */
+  private Optional<StoreAnswer.Seen> partIfThere(KeyState state, Selected selected) {
     var known = selected instanceof Selected.Ids ? null : state.copy.page(selected);
     if (known != null) {
-      return known;
+      return Optional.of(known);
     }
     checkpoint(false);
-    var seen = reads.look(state.copy, selected).orElseThrow(Unavailable::new);
-    readElements += (long) seen.record().elements().size() + seen.survey().listed().size();
+    var seen = reads.look(state.copy, selected);
+    readElements += seen.isPresent() ? work(selected, seen.get()) : 0;
     return seen;
+  }
+
+  /** In records. The store passes elements in a search, but not to skip or count them. */
+  private static long work(Selected selected, StoreAnswer.Seen seen) {
+    boolean isSearch = selected instanceof Selected.Range range && range.valueHash().isPresent();
+    return (isSearch ? seen.survey().count() / PASSED_FOR_RECORD : 0) + seen.record().elements().size()
+        + seen.survey().listed().size();
   }
 
   /** An item that the copy does not know has a new name, so it is not read. */
@@ -405,7 +421,28 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   private OrderedElements ordered(KeyName key) {
     var state = state(key);
-    return new OrderedElements(state, selected -> part(state, selected));
+    return new OrderedElements(state, selected -> partIfThere(state, selected));
+  }
+
+  @Override
+  public void search(KeyName key, Search search, Consumer<KeyElement> found) {
+    ordered(key).search(search, reads.format() > Format.FOURTH, found);
+  }
+
+  @Override
+  public Optional<KeyElement> at(KeyName key, int rank) {
+    var state = state(key);
+    return reads.format() > Format.FOURTH || Selected.Range.isOrdered(state.type())
+        ? new ElementRanks(state, selected -> partIfThere(state, selected)).at(rank)
+        : near(key, rank);
+  }
+
+  /**
+   * Replicas of format 4 cannot skip fields or members of a set. The rank then chooses a page, and one element of it.
+   */
+  private Optional<KeyElement> near(KeyName key, int rank) {
+    var page = elements(key, (long) rank * Key.LAST_PLACE / Math.max(1, count(key)), LEAST_PAGE).items();
+    return page.isEmpty() ? Optional.empty() : Optional.of(page.get(rank % page.size()));
   }
 
   /** The merged path deletes nothing for its expiry. It hides such fields. */

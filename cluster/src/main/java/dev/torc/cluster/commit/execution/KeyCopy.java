@@ -6,14 +6,14 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
-import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +46,13 @@ final class KeyCopy {
     GUESS
   }
 
+  private record Sorted(boolean isByPlace, List<Bytes> orders, List<Element> elements) {
+    int before(Bytes order) {
+      int found = Collections.binarySearch(orders, order);
+      return found < 0 ? -found - 1 : found;
+    }
+  }
+
   final Key key;
   final Origin origin;
   final StoredRecord root;
@@ -61,6 +68,11 @@ final class KeyCopy {
 
   /** The live elements; null until a page of the whole copy needs them. */
   private PlaceIndex<Element> byPlace;
+  /** The same in the order of the last range; null until a range of the whole copy needs them. */
+  private Sorted sorted;
+  /** For each page that continues a fetched range: how many pages of that range were fetched before. */
+  private final Map<Selected, Integer> continued = new LinkedHashMap<>(0);
+  private int pagesByPlace;
   private long live;
   private long bytes;
 
@@ -98,6 +110,11 @@ final class KeyCopy {
       some.ids().forEach(id -> learn(id, seen.record().element(id)));
     } else {
       pages.put(selected, seen);
+      if (selected instanceof Selected.Page) {
+        pagesByPlace++;
+      } else if (origin != Origin.LOCAL) {
+        Need.Look.after(selected, seen).ifPresent(next -> continued.put(next, pagesBefore(selected) + 1));
+      }
       seen.record().elements().forEach(element -> learn(element.id(), element.record()));
       seen.survey().listed().forEach(element -> learn(element.id(), element.record()));
     }
@@ -137,6 +154,7 @@ final class KeyCopy {
       elements.clear();
       pages.clear();
       byPlace = null;
+      sorted = null;
       live = 0;
       bytes = 0;
     }
@@ -144,6 +162,7 @@ final class KeyCopy {
 
   private void learn(Bytes id, StoredRecord record) {
     byPlace = null;
+    sorted = null;
     var before = elements.put(id, record);
     live += (isLive(id, record) ? 1 : 0) - (before != null && isLive(id, before) ? 1 : 0);
   }
@@ -167,8 +186,7 @@ final class KeyCopy {
       return known;
     }
     if (selected instanceof Selected.Range range) {
-      return pages.computeIfAbsent(range,
-          same -> new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range, liveElements())));
+      return new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range));
     }
     return cut((Selected.Page) selected);
   }
@@ -188,29 +206,35 @@ final class KeyCopy {
     return new StoreAnswer.Seen(root.withElements(List.copyOf(byId.values())), summary, lastPlace, Survey.NONE);
   }
 
-  /** The whole range as one page. */
-  private Survey survey(Selected.Range range, Stream<Element> all) {
-    var inOrder = new TreeMap<Bytes, Element>();
-    all.forEach(element -> order(element).filter(range::includes).ifPresent(order -> inOrder.put(order, element)));
-    var found = List.copyOf((range.isReversed() ? inOrder.descendingMap() : inOrder).values());
-    int passed = range.limit() == 0 ? found.size() : (int) Math.min(range.skipped(), found.size());
-    return new Survey(true, 0, passed, found.subList(passed, found.size()), Optional.empty(), List.of());
-  }
-
-  /** Only those fields of a hash have an order that expire. */
-  private Optional<Bytes> order(Element element) {
-    var content = element.live(deleted, 0).orElseThrow().content();
-    if (type != ValueType.HASH) {
-      return Optional.of(Element.order(type, element.name(), content.payload()));
+  private Survey survey(Selected.Range range) {
+    if (sorted == null || sorted.isByPlace != range.isByPlace()) {
+      var all = new TreeMap<Bytes, Element>();
+      liveElements().forEach(element -> range.order(element.name(), element.live(deleted, 0).orElseThrow().content())
+          .ifPresent(order -> all.put(order, element)));
+      sorted = new Sorted(range.isByPlace(), List.copyOf(all.keySet()), List.copyOf(all.values()));
     }
-    return content.expiresAtMillis() == Content.NEVER
-        ? Optional.empty()
-        : Optional.of(Element.order(ValueType.SORTED_SET, element.name(), BigEndian.of(content.expiresAtMillis())));
+    int from = range.from().map(sorted::before).orElse(0);
+    int size = Math.max(0, range.to().map(sorted::before).orElse(sorted.orders.size()) - from);
+    int taken = range.limit() == 0 ? size : (int) Math.min(range.skipped(), size);
+    var listed = new ArrayList<Element>();
+    Optional<Bytes> next = Optional.empty();
+    while (taken < size && next.isEmpty()) {
+      int at = from + (range.isReversed() ? size - 1 - taken : taken);
+      if (listed.size() == range.limit()) {
+        next = Optional.of(range.isReversed() ? Survey.behind(sorted.orders.get(at)) : sorted.orders.get(at));
+      } else {
+        if (range.matches(sorted.elements.get(at), deleted)) {
+          listed.add(sorted.elements.get(at));
+        }
+        taken++;
+      }
+    }
+    return new Survey(true, 0, (long) taken - listed.size(), listed, next, List.of());
   }
 
-  /** How many pages were read. */
-  int pages() {
-    return pages.size();
+  /** How many pages of the same listing were fetched. So many more are fetched ahead. */
+  int pagesBefore(Selected selected) {
+    return selected instanceof Selected.Page ? pagesByPlace : continued.getOrDefault(selected, 0);
   }
 
   /**

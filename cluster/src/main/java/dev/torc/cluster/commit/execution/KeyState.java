@@ -67,6 +67,8 @@ final class KeyState {
     final NavigableSet<SortPosition> hidden = new TreeSet<>();
     /** The changes that leave an element; null until a page needs them. */
     private PlaceIndex<KeyElement> byPlace;
+    /** Null until a rank needs them. */
+    private WrittenOrders byRank;
     /** Of a stream: the copy's entries before this position are trimmed. */
     SortPosition floor = SortPosition.FIRST;
 
@@ -87,11 +89,22 @@ final class KeyState {
       return byPlace;
     }
 
+    WrittenOrders byRank(ValueType type) {
+      if (byRank == null) {
+        byRank = new WrittenOrders(type);
+        changes.forEach((id, change) -> byRank.set(id, null, change));
+      }
+      return byRank;
+    }
+
     /** @param change null to take the element's change back */
     private Change set(Bytes id, Change change) {
       var before = change == null ? changes.remove(id) : changes.put(id, change);
       if (byPlace != null) {
         byPlace.set(id, change == null ? Optional.empty() : change.now);
+      }
+      if (byRank != null) {
+        byRank.set(id, before, change);
       }
       if (isOrdered && before != null) {
         before.now.ifPresent(element -> added.remove(element.position()));

@@ -17,7 +17,13 @@ import java.util.function.Function;
  * have a large value. Beyond one piece, further keys are outlines, and the pages of all keys are dropped.
  */
 final class LocalCopies {
+  /** Called before each further step of a read for which the store counts many elements. It may end the run. */
+  interface LongRead {
+    void onStep();
+  }
+
   private final Function<StoreStep.Look, StoreAnswer> store;
+  private final LongRead longRead;
   private final List<KeyCopy> withParts = new ArrayList<>();
   private long rootBytes;
   private long partBytes;
@@ -27,8 +33,9 @@ final class LocalCopies {
   private Bytes lastId;
   private StoredRecord last;
 
-  LocalCopies(Function<StoreStep.Look, StoreAnswer> store) {
+  LocalCopies(Function<StoreStep.Look, StoreAnswer> store, LongRead longRead) {
     this.store = store;
+    this.longRead = longRead;
   }
 
   /** Empty if the store cannot answer for the key. */
@@ -79,7 +86,12 @@ final class LocalCopies {
   }
 
   private Optional<StoreAnswer.Seen> read(KeyCopy copy, Selected selected, int aboveBytes) {
-    return store.apply(new StoreStep.Look(copy.key, selected, aboveBytes)) instanceof StoreAnswer.Seen seen
-        && copy.fits(seen) ? Optional.of(seen) : Optional.empty();
+    var look = new StoreStep.Look(copy.key, selected, aboveBytes);
+    var answer = store.apply(look);
+    while (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
+      longRead.onStep();
+      answer = store.apply(look);
+    }
+    return answer instanceof StoreAnswer.Seen seen && copy.fits(seen) ? Optional.of(seen) : Optional.empty();
   }
 }

@@ -50,6 +50,7 @@ public final class MergedRun {
 
   private final long nowMillis;
   private final long nameSalt;
+  private final int format;
   private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
   private final List<Need> needs = new ArrayList<>();
   private BatchKeyspace keyspace;
@@ -59,8 +60,12 @@ public final class MergedRun {
   /** Keys with a value that has changed between its outline and its fetch. They are read again with all values. */
   private final Set<Key> changing = new LinkedHashSet<>(0);
 
-  /** @param nameSalt a random number, which tells the items of concurrent pushes apart */
-  public MergedRun(long nowMillis, long nameSalt) {
+  /**
+   * @param nameSalt a random number, which tells the items of concurrent pushes apart
+   * @param format of the cluster
+   */
+  public MergedRun(long nowMillis, long nameSalt, int format) {
+    this.format = format;
     this.nowMillis = nowMillis;
     this.nameSalt = nameSalt;
   }
@@ -147,7 +152,7 @@ public final class MergedRun {
 
     @Override
     public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
-      needs.add(new Need.Look(copy.key, selected, copy.pages()));
+      needs.add(new Need.Look(copy.key, selected, copy.pagesBefore(selected)));
       return Optional.empty();
     }
 
@@ -173,6 +178,11 @@ public final class MergedRun {
     @Override
     public Unavailable lack(Need need) {
       throw new IllegalStateException("a merged command lists no keys");
+    }
+
+    @Override
+    public int format() {
+      return format;
     }
 
     @Override

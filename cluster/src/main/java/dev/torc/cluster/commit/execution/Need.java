@@ -26,7 +26,7 @@ public sealed interface Need {
   record Look(Key key, Selected selected, int pagesAhead, long valueBytes) implements Need {
     private static final int MOST_IDS = 256;
     private static final int GROWTH = 4;
-    private static final int MOST_LISTED = 2_048;
+    static final int MOST_LISTED = 2_048;
 
     /** A page ends at its bytes. So it counts as few records. */
     private static final int RECORDS_OF_A_PAGE = 16;
@@ -52,6 +52,9 @@ public sealed interface Need {
       return switch (selected) {
         case Selected.Page page when seen.lastPlace() < Key.LAST_PLACE ->
           Optional.of(new Selected.Page(page.type(), seen.lastPlace() + 1, page.limit(), page.since()));
+        case Selected.Range range when seen.survey().next().isPresent() && range.valueHash().isPresent()
+            && seen.survey().listed().size() < range.limit() ->
+          Optional.of(range.behind(seen.survey()));
         case Selected.Range range when seen.survey().next().isPresent() ->
           Optional.of(range.behind(seen.survey()).atMost(Math.min(MOST_LISTED, GROWTH * range.limit())));
         default -> Optional.empty();

@@ -6,14 +6,17 @@ import dev.torc.cluster.version.Element;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -25,49 +28,71 @@ final class OrderedElements {
   /** Most commands need one element. A page that must be fetched has more, because that takes a round trip. */
   private static final int FIRST_LOCAL_PAGE = 2;
   private static final int FIRST_FETCHED_PAGE = 32;
-  private static final int FIRST_COUNTED = 64;
+  /** Beside writes, so few elements are skipped by reading them. */
+  private static final int SHORT_SKIP = 32;
 
   private final KeyState state;
   private final KeyState.Layer layer;
-  private final Function<Selected, StoreAnswer.Seen> pages;
+  private final Function<Selected, Optional<StoreAnswer.Seen>> pages;
+  private final ElementRanks ranks;
 
-  /** @param pages reads a part of the copy */
-  OrderedElements(KeyState state, Function<Selected, StoreAnswer.Seen> pages) {
+  /** @param pages reads a part of the copy; empty if it must be fetched */
+  OrderedElements(KeyState state, Function<Selected, Optional<StoreAnswer.Seen>> pages) {
     this.state = state;
     this.layer = state.layer();
     this.pages = pages;
+    this.ranks = new ElementRanks(state, pages);
   }
 
-  /** As {@link Keyspace#between}. The store skips most elements, so they are not read. */
+  /** As {@link Keyspace#between}. Skipped elements are not read. */
   Stream<KeyElement> between(SortPosition from, SortPosition to, boolean isDescending, long skipped) {
     if (from.compareTo(to) >= 0) {
       return Stream.empty();
     }
-    var inside = layer.added.subMap(from, true, to, false);
-    var added = isDescending ? inside.descendingMap() : inside;
-    long skippedInCopy = state.isCleared()
-        ? 0
-        : layer.changes.isEmpty() ? skipped : Math.max(0, skipped - layer.added.size());
-    var copied = new Copied(range(untrimmed(from), to, isDescending), skippedInCopy);
-    long left = skipped - skippedInCopy;
-    if (skippedInCopy > 0 && !layer.changes.isEmpty()) {
-      if (copied.peek() == null) {
-        return fromOtherEnd(from, to, isDescending, skipped);
-      }
-      var reached = copied.peek().position();
-      var hidden = isDescending
-          ? layer.hidden.subSet(reached, false, to, false)
-          : layer.hidden.subSet(untrimmed(from), true, reached, false);
-      left += hidden.size() - added.headMap(reached, false).size();
-      added = added.tailMap(reached, true);
+    if (layer.changes.isEmpty() || skipped <= SHORT_SKIP) {
+      long inCopy = layer.changes.isEmpty() ? skipped : 0;
+      int limit = state.copy.origin == KeyCopy.Origin.LOCAL ? FIRST_LOCAL_PAGE : FIRST_FETCHED_PAGE;
+      Optional<Selected> range = range(from, to, isDescending).map(it -> it.page(inCopy, limit, List.of()));
+      return merged(new Copied(range), added(from, to, isDescending).iterator(), isDescending).skip(skipped - inCopy);
     }
-    return merged(copied, added.values().iterator(), isDescending).skip(left);
+    long bounded = Math.min(skipped, Integer.MAX_VALUE);
+    long rank = isDescending ? before(to) - 1 - bounded : before(untrimmed(from)) + bounded;
+    return ranks.at(rank).map(KeyElement::position)
+        .map(reached -> isDescending
+            ? between(untrimmed(from), reached.next(), true, 0)
+            : between(reached, to, false, 0))
+        .orElseGet(Stream::empty);
   }
 
-  /** All elements of the copy are skipped, so few are left. */
-  private Stream<KeyElement> fromOtherEnd(SortPosition from, SortPosition to, boolean isDescending, long skipped) {
-    return between(from, to, !isDescending, 0).limit(Math.max(0, countBetween(from, to) - skipped)).toList().reversed()
-        .stream();
+  /**
+   * As {@link Keyspace#search}.
+   *
+   * @param isInStore whether the store can pass the items that have another value
+   */
+  void search(Keyspace.Search whole, boolean isInStore, Consumer<KeyElement> found) {
+    var search = whole.wanted() == 1 ? upToAddedMatch(whole) : whole;
+    int limit = (int) Math.min(search.wanted(), Need.Look.MOST_LISTED);
+    var items = isInStore
+        ? merged(
+            new Copied(range(search.from(), search.to(), search.isDescending())
+                .map(it -> it.matching(search.value(), limit))),
+            added(search.from(), search.to(), search.isDescending()).iterator(), search.isDescending())
+        : between(search.from(), search.to(), search.isDescending(), 0);
+    search.among(items, found);
+  }
+
+  private Keyspace.Search upToAddedMatch(Keyspace.Search search) {
+    for (var item : added(search.from(), search.to(), search.isDescending())) {
+      if (search.matches(item)) {
+        return search.upTo(item);
+      }
+    }
+    return search;
+  }
+
+  private Collection<KeyElement> added(SortPosition from, SortPosition to, boolean isDescending) {
+    var inside = layer.added.subMap(from, true, to, false);
+    return (isDescending ? inside.descendingMap() : inside).values();
   }
 
   private Stream<KeyElement> merged(Copied copied, Iterator<KeyElement> added, boolean isDescending) {
@@ -91,16 +116,14 @@ final class OrderedElements {
     private final Deque<KeyElement> page = new ArrayDeque<>();
     private Optional<Selected> next;
 
-    private Copied(Optional<Selected.Range> range, long skipped) {
-      int limit = state.copy.origin == KeyCopy.Origin.LOCAL ? FIRST_LOCAL_PAGE : FIRST_FETCHED_PAGE;
-      next = range
-          .map(it -> new Selected.Range(it.type(), it.from(), it.to(), it.isReversed(), skipped, limit, List.of()));
+    private Copied(Optional<Selected> first) {
+      next = first;
     }
 
     /** Null after the last one. */
     private KeyElement peek() {
       while (page.isEmpty() && next.isPresent()) {
-        var seen = pages.apply(next.get());
+        var seen = pages.apply(next.get()).orElseThrow(Unavailable::new);
         seen.survey().listed().forEach(element -> state.view(element.id(), element.record()).ifPresent(page::add));
         next = Need.Look.after(next.get(), seen);
       }
@@ -113,61 +136,14 @@ final class OrderedElements {
     }
   }
 
-  /** Counts what is inside and what is outside in turns, so the smaller part decides the cost. */
   long countBetween(SortPosition from, SortPosition to) {
-    if (from.compareTo(to) >= 0) {
-      return 0;
-    }
     var kept = untrimmed(from);
-    long added = layer.added.subMap(from, to).size();
-    if (state.isCleared() || kept.compareTo(to) >= 0) {
-      return added;
-    }
-    long written = added - layer.hidden.subSet(kept, to).size();
-    var inside = new Count(range(kept, to, false));
-    if (state.copy.origin != KeyCopy.Origin.LOCAL) {
-      return written + inside.all();
-    }
-    var before = new Count(range(SortPosition.FIRST, kept, false));
-    var behind = new Count(range(to, SortPosition.END, false));
-    for (long more = FIRST_COUNTED; !inside.isDone(); more *= 2) {
-      if (before.goOn(more) && behind.goOn(more)) {
-        return written + state.copy.summary().count() - before.counted - behind.counted;
-      }
-      inside.goOn(more);
-    }
-    return written + inside.counted;
+    return kept.compareTo(to) >= 0 ? 0 : ranks.between(lower(kept), upper(to));
   }
 
-  /** The number of the copy's elements in a range. */
-  private final class Count {
-    private Optional<Selected.Range> rest;
-    private long counted;
-
-    private Count(Optional<Selected.Range> range) {
-      rest = range;
-    }
-
-    private boolean isDone() { return rest.isEmpty(); }
-
-    /** Counts about so many more. Returns whether all are counted. */
-    private boolean goOn(long more) {
-      rest.ifPresent(it -> take(new Selected.Range(it.type(), it.from(), it.to(), false, more, 1, List.of())));
-      return isDone();
-    }
-
-    private long all() {
-      while (rest.isPresent()) {
-        take(rest.get());
-      }
-      return counted;
-    }
-
-    private void take(Selected.Range range) {
-      var survey = pages.apply(range).survey();
-      counted += survey.count() + survey.listed().size();
-      rest = survey.next().map(next -> range.behind(survey));
-    }
+  /** Trimmed entries count too, as for {@link ElementRanks#at}. */
+  private long before(SortPosition position) {
+    return position.equals(SortPosition.FIRST) ? 0 : ranks.between(Optional.empty(), upper(position));
   }
 
   /** The position, or a later one if the copy's entries there are trimmed. */
@@ -177,11 +153,18 @@ final class OrderedElements {
 
   /** Empty if the copy has no element in it for certain. */
   private Optional<Selected.Range> range(SortPosition from, SortPosition to, boolean isReversed) {
-    return state.isCleared() || from.compareTo(to) >= 0
+    var kept = untrimmed(from);
+    return state.isCleared() || kept.compareTo(to) >= 0
         ? Optional.empty()
-        : Optional
-            .of(new Selected.Range(state.copy.type, from.equals(SortPosition.FIRST) ? Optional.empty() : order(from),
-                to.equals(SortPosition.END) ? Optional.empty() : order(to), isReversed, 0, 0, List.of()));
+        : Optional.of(new Selected.Range(state.copy.type, lower(kept), upper(to), isReversed, 0, 0, List.of()));
+  }
+
+  private Optional<Bytes> lower(SortPosition from) {
+    return from.equals(SortPosition.FIRST) ? Optional.empty() : order(from);
+  }
+
+  private Optional<Bytes> upper(SortPosition to) {
+    return to.equals(SortPosition.END) ? Optional.empty() : order(to);
   }
 
   /** A score with one more byte stands for the position behind all members with that score. */
@@ -189,6 +172,6 @@ final class OrderedElements {
     var score = position.order();
     return Optional.of(score.size() > Long.BYTES
         ? BigEndian.of(BigEndian.read(score.slice(0, Long.BYTES)) + 1)
-        : Element.order(state.copy.type, position.name(), score));
+        : Element.order(state.type(), position.name(), score));
   }
 }

@@ -41,6 +41,9 @@ interface Reads {
   /** For the request that runs now. */
   Fetched fetched();
 
+  /** The format of the cluster. */
+  int format();
+
   default Lane lane() {
     return Lane.UNLIMITED;
   }

@@ -4,6 +4,7 @@ import dev.torc.cluster.commit.batch.Piece;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
@@ -80,8 +81,13 @@ public final class Round<J> {
    * @param leastHlc all dots are above it
    * @param rankLagMillis how far the rank of a value may be behind its dot
    * @param isLocal whether the own store is asked for a key. The executor's thread calls it
+   * @param format of the cluster
    */
-  public record Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal) {}
+  public record Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal, int format) {
+    public Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal) {
+      this(nowMillis, leastHlc, rankLagMillis, isLocal, Format.CURRENT);
+    }
+  }
 
   private final List<Job<J>> jobs;
   private final Setting setting;
@@ -265,7 +271,7 @@ public final class Round<J> {
     private LackedValues values;
 
     private StoreReads(Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
-      this.local = new LocalCopies(store);
+      this.local = new LocalCopies(store, () -> checkpoint(true));
       this.isOver = isOver;
     }
 
@@ -277,6 +283,11 @@ public final class Round<J> {
           (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary()))
           .forEach(this::noteTorn);
       cache.onGrown();
+    }
+
+    @Override
+    public int format() {
+      return setting.format;
     }
 
     @Override
@@ -318,7 +329,7 @@ public final class Round<J> {
     @Override
     public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
       if (copy.origin != KeyCopy.Origin.LOCAL) {
-        note(new Need.Look(copy.key, selected, copy.pages()));
+        note(new Need.Look(copy.key, selected, copy.pagesBefore(selected)));
         return Optional.empty();
       }
       return Optional.of(local.part(copy, selected).orElseThrow(() -> onTorn(copy.key)));

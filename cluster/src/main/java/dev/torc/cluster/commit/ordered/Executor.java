@@ -327,7 +327,8 @@ public final class Executor {
     var now = context.now();
     return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
         context.config().timeoutMillis() + context.config().maxSkewMillis(),
-        key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now));
+        key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now),
+        context.format());
   }
 
   private static boolean hasAny(Set<Key> set, List<Key> keys) {

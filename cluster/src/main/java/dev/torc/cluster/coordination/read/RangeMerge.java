@@ -60,11 +60,8 @@ public final class RangeMerge {
    * earlier by their number, and is longer by it.
    */
   static Selected.Range asked(Selected.Range range, List<Bytes> apart) {
-    return new Selected.Range(range.type(), range.from(), range.to(), range.isReversed(),
-        Math.max(0, range.skipped() - apart.size()), range.limit() == 0
-            ? 0
-            : (int) Math.min(Integer.MAX_VALUE, (long) range.limit() + apart.size()),
-        apart);
+    return range.page(Math.max(0, range.skipped() - apart.size()),
+        range.limit() == 0 ? 0 : (int) Math.min(Integer.MAX_VALUE, (long) range.limit() + apart.size()), apart);
   }
 
   /**
@@ -156,9 +153,12 @@ public final class RangeMerge {
   private List<Placed> placed(List<Element> elements) {
     var placed = new TreeMap<Bytes, Placed>();
     for (var element : elements) {
-      element.live(deleted, wallMillis).ifPresent(value -> {
-        var order = Element.order(range.type(), element.name(), value.content().payload());
-        if (range.includes(order)) {
+      // An expired field has a rank, because the replicas count it.
+      element.live(deleted, range.isByPlace() ? 0 : wallMillis).ifPresent(value -> {
+        var order = range.isByPlace()
+            ? Selected.Range.orderByPlace(element.id())
+            : Element.order(range.type(), element.name(), value.content().payload());
+        if (range.includes(order) && range.matches(element, deleted)) {
           placed.put(order, new Placed(order, element));
         }
       });

@@ -7,9 +7,11 @@ import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Which elements of a collection a read returns with the record of the key. */
 public sealed interface Selected {
@@ -71,17 +73,72 @@ public sealed interface Selected {
    * @param skipped how many elements are passed before the first one of the answer
    * @param limit the greatest number of elements; 0 to count them
    * @param apart ids, ascending, none twice
+   * @param isByPlace from format 5 on: whether it has the fields of a hash or the members of a set, in the order of
+   *   {@link #orderByPlace}
+   * @param valueHash from format 5 on: if present, only elements that {@linkplain #matches match} it are listed. The
+   *   others count as passed
    */
   record Range(ValueType type, Optional<Bytes> from, Optional<Bytes> to, boolean isReversed, long skipped, int limit,
-      List<Bytes> apart) implements Selected {
+      List<Bytes> apart, boolean isByPlace, OptionalLong valueHash) implements Selected {
+    private static final int PLACE_BYTES = 3;
+
     public Range {
       apart = new Ids(apart).ids();
       if (type == ValueType.STRING || skipped < 0 || limit < 0) {
         throw new IllegalArgumentException(limit + " elements of " + type + " behind " + skipped);
       }
-      if (type == ValueType.SET && (from.isPresent() || to.isPresent() || skipped > 0 || limit > 0)) {
+      if (type == ValueType.SET && !isByPlace && (from.isPresent() || to.isPresent() || skipped > 0 || limit > 0)) {
         throw new IllegalArgumentException("a " + type.word() + " has no order");
       }
+      if ((isByPlace && isOrdered(type)) || (valueHash.isPresent() && (skipped > 0 || limit == 0))) {
+        throw new IllegalArgumentException("a " + type.word() + " by place, or a search that skips or counts");
+      }
+    }
+
+    public Range(ValueType type, Optional<Bytes> from, Optional<Bytes> to, boolean isReversed, long skipped, int limit,
+        List<Bytes> apart) {
+      this(type, from, to, isReversed, skipped, limit, apart, false, OptionalLong.empty());
+    }
+
+    /** How many elements lie between two orders of the store. It has fields and members of sets by their places. */
+    public static Range between(ValueType type, Optional<Bytes> from, Optional<Bytes> to) {
+      return new Range(type, from, to, false, 0, 0, List.of(), !isOrdered(type), OptionalLong.empty());
+    }
+
+    /** Where a field or a member of a set is in a range by place. */
+    public static Bytes orderByPlace(Bytes id) {
+      int place = Key.place(id);
+      var order = new byte[PLACE_BYTES + id.size() - 1];
+      order[0] = (byte) (place >>> 16);
+      order[1] = (byte) (place >>> 8);
+      order[2] = (byte) place;
+      System.arraycopy(id.array(), 1, order, PLACE_BYTES, id.size() - 1);
+      return Bytes.of(order);
+    }
+
+    /** The size of a value, and 32 bits of its hash. Stores keep this number. */
+    public static long hashOf(Bytes value) {
+      return (long) value.size() << Integer.SIZE | Xxh3.hash(value) >>> Integer.SIZE;
+    }
+
+    /** The size of the values with this {@linkplain #hashOf hash}. */
+    public static int sizeOf(long valueHash) {
+      return (int) (valueHash >>> Integer.SIZE);
+    }
+
+    /** Whether a live element may have the value that is sought. Of an omitted value, only the size is compared. */
+    public boolean matches(Element element, VersionVector deleted) {
+      if (valueHash.isEmpty()) {
+        return true;
+      }
+      var value = element.live(deleted, 0).orElseThrow().content().payload();
+      return value.size() == sizeOf(valueHash.getAsLong())
+          && (!(value instanceof Bytes held) || hashOf(held) == valueHash.getAsLong());
+    }
+
+    /** Whether it has the fields that expire. */
+    public boolean isOfExpiries() {
+      return type == ValueType.HASH && !isByPlace;
     }
 
     /** How many elements a collection has. */
@@ -99,8 +156,9 @@ public sealed interface Selected {
 
     /** Where an element with this value is; empty for a field that does not expire. */
     public Optional<Bytes> order(Bytes name, Content value) {
-      if (type != ValueType.HASH) {
-        return Optional.of(Element.order(type, name, value.payload()));
+      if (!isOfExpiries()) {
+        return Optional
+            .of(isByPlace ? orderByPlace(Element.id(type, name)) : Element.order(type, name, value.payload()));
       }
       return value.expiresAtMillis() == Content.NEVER
           ? Optional.empty()
@@ -128,13 +186,23 @@ public sealed interface Selected {
 
     /** The same with another limit. */
     public Range atMost(int elements) {
-      return new Range(type, from, to, isReversed, skipped, elements, apart);
+      return page(skipped, elements, apart);
+    }
+
+    /** Another page between the same orders. */
+    public Range page(long newSkipped, int newLimit, List<Bytes> newApart) {
+      return new Range(type, from, to, isReversed, newSkipped, newLimit, newApart, isByPlace, valueHash);
+    }
+
+    /** The first elements between the same orders that may have this value. */
+    public Range matching(Bytes value, int elements) {
+      return new Range(type, from, to, isReversed, 0, elements, apart, isByPlace, OptionalLong.of(hashOf(value)));
     }
 
     /** The rest of the range behind a page that has more behind it. */
     public Range behind(Survey page) {
       return new Range(type, isReversed ? from : page.next(), isReversed ? page.next() : to, isReversed,
-          Math.max(0, skipped - page.count()), limit, apart);
+          Math.max(0, skipped - page.count()), limit, apart, isByPlace, valueHash);
     }
   }
 

@@ -15,7 +15,7 @@ import java.util.Optional;
  * What a replica answers about the elements of a collection without sending all of them ({@link Selected.Range}). If
  * two replicas have the same sum, they have the same elements. Then each of them can answer alone.
  *
- * @param isCounted false while the replica still counts the elements. Then it has no sum
+ * @param isCounted false while the replica still counts the elements, or those before a position. Then it has no sum
  * @param sum of all elements that no deletion of the whole key has removed ({@link #hash})
  * @param count of the elements that the replica passed before the first one in {@code listed}
  * @param listed elements of the range, in the order that was asked for

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.workload.RandomCommands;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -26,13 +27,18 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rounds of random commands on the records of a store must answer as the keyspace in memory does. */
 class RoundTest {
@@ -91,6 +97,77 @@ class RoundTest {
     assertThat(run.writes("PFCOUNT " + String.join(" ", keys)).isEmpty()).isTrue();
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 5", "false, 5", "false, 4"})
+  void ranksOffsetsAndSearchesSeeTheWritesOfTheirRequest(boolean isLocal, int format) {
+    var run = new Run(format, key -> isLocal);
+    run.format = format;
+    run.writes("ZADD z" + numbered(300, " 1 m#"));
+    run.writes("RPUSH l" + numbered(300, " #"));
+    var forms = List.of("ZADD z 1 m?", "ZADD z ? m? 1 n?", "ZREM z m? m?", "ZRANK z m?", "ZREVRANK z n?",
+        "ZRANGE z ? ?", "ZREVRANGE z ? ?", "ZCOUNT z 1 ?", "ZRANGEBYSCORE z 1 ? LIMIT ? 2", "ZPOPMIN z",
+        "ZREVRANGEBYSCORE z ? 1 LIMIT ? 2", "LINDEX l ?", "LSET l ? ?", "LPUSH l ? ?", "LREM l -1 ?", "LREM l 0 ?",
+        "LINSERT l AFTER ? ?", "LPOS l ? COUNT 0", "LPOS l ? RANK -1 MAXLEN ?", "LPOS l ? RANK 2");
+    for (int round = 0; round < 12; round++) {
+      var lines = Stream.generate(() -> run.any(forms)).limit(isLocal ? 150 : 18).map(form -> Pattern
+          .compile("\\?").matcher(form).replaceAll(place -> "" + run.random.nextInt(300))).toList();
+      run.cache.drop(Key.of(Bytes.of("z")));
+      run.cache.drop(Key.of(Bytes.of("l")));
+      run.runAll(List.of(Run.job(lines, true, false))).forEach(run::commit);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ZCOUNT k 100 900, 1", "ZREVRANK k 500, 2", "ZRANGE k 500 500, 1", "ZRANDMEMBER k 20, 1"})
+  void aPositionTakesOneFetchAtAnExecutorThatIsNoReplica(String line, int fetches) {
+    var run = new Run(0, key -> false);
+    run.writes("ZADD k" + numbered(1_000, " # #"));
+    for (int i = 0; i < 3; i++) {
+      run.runs = 0;
+      run.listed = 0;
+      run.reply(line.replace("00", "0" + i));
+      assertThat(run.runs).isLessThanOrEqualTo(1 + fetches);
+      assertThat(run.listed).isLessThanOrEqualTo(32);
+    }
+  }
+
+  /**
+   * Most members are neighbours in the order of places, as after a scan has removed the others. The request itself adds
+   * and removes some. The bound is the quantile 0.9999 of the chi-squared distribution.
+   */
+  @ParameterizedTest
+  @CsvSource({"SET, SADD k #, SREM k #, SRANDMEMBER", "HASH, HSET k # v, HDEL k #, HRANDFIELD",
+      "SORTED_SET, ZADD k 1 #, ZREM k #, ZRANDMEMBER"})
+  void drawsAreFairAndIndependent(ValueType type, String add, String remove, String draw) {
+    var run = new Run(0, key -> true);
+    var names = IntStream.range(0, 100_000).mapToObj(i -> "m" + i)
+        .filter(name -> name.length() < 3 || Key.place(Element.id(type, Bytes.of(name))) < Key.LAST_PLACE / 100)
+        .limit(70).toList();
+    run.writes(names.stream().limit(60).map(name -> add.replace("#", name)).toArray(String[]::new));
+    var lines = Stream.of(names.stream().skip(60).map(name -> add.replace("#", name)),
+        names.stream().skip(30).limit(10).map(name -> remove.replace("#", name)),
+        Stream.generate(() -> draw + " k -15").limit(400)).flatMap(it -> it).toArray(String[]::new);
+    var drawn = Pattern.compile("m\\d+").matcher(run.reply(lines)).results().map(MatchResult::group).toList();
+    var counts = drawn.stream().collect(Collectors.groupingBy(name -> name, TreeMap::new, Collectors.counting()));
+    assertThat(counts).hasSize(60).doesNotContainKey(names.get(35));
+    assertThat(counts.values().stream().mapToDouble(count -> Math.pow(count - 100, 2) / 100).sum()).isLessThan(108);
+    var pairs = IntStream.range(0, 3_000).mapToObj(i -> drawn.get(2 * i) + drawn.get(2 * i + 1)).distinct().count();
+    assertThat(pairs).as("3,000 independent pairs out of 3,600 are 2,036 different ones").isBetween(1_950L, 2_120L);
+  }
+
+  @Test
+  void membersAreDrawnAlsoWhileTheReplicasHaveFormatFour() {
+    var run = new Run(0, key -> false);
+    run.format = Format.FOURTH;
+    run.writes("SADD k" + numbered(300, " m#"));
+    assertThat(Stream.of(run.reply("SPOP k 9").split(" ")).filter(word -> word.startsWith("m"))).hasSize(9)
+        .doesNotHaveDuplicates();
+  }
+
+  private static String numbered(int times, String words) {
+    return IntStream.range(0, times).mapToObj(i -> words.replace("#", "" + i)).collect(Collectors.joining());
+  }
+
   @Test
   void theLastElementsOfASmallCollectionLeaveNoTombstones() {
     var run = new Run(0, key -> true);
@@ -145,6 +222,9 @@ class RoundTest {
     private final RandomCommands commands;
     private long nowMillis = 1_000_000;
     private boolean omitsValues;
+    private int format = Format.CURRENT;
+    private int runs;
+    private int listed;
 
     Run(long seed, Predicate<Key> isLocal) {
       this(seed, isLocal, List.of("snlhez", "nl", "h", "ez").get((int) (seed % 4)));
@@ -184,6 +264,12 @@ class RoundTest {
       return group.keys().getFirst().writes();
     }
 
+    /** The reply to the commands as a transaction, which is not committed. */
+    String reply(String... lines) {
+      var group = runAll(List.of(job(List.of(lines), true, false))).getFirst();
+      return SimPrograms.Run.of(group.jobs().getFirst().reply()).orElseThrow().text();
+    }
+
     private static Round.Job<Asked> job(List<String> lines, boolean isTransaction, boolean isUnordered) {
       var programs = !isTransaction
           ? lines.stream().map(SimPrograms::program).toList()
@@ -207,7 +293,8 @@ class RoundTest {
     /** Runs the requests until they lack nothing. */
     private List<Round.Group<Asked>> runAll(List<Round.Job<Asked>> jobs) {
       for (int i = 0; i < MOST_RUNS; i++) {
-        var round = new Round<>(jobs, new Round.Setting(nowMillis, 0, 6_000, isLocal), cache);
+        var round = new Round<>(jobs, new Round.Setting(nowMillis, 0, 6_000, isLocal, format), cache);
+        runs++;
         round.run(SimPrograms::run, this::perform, cold -> false, () -> false);
         assertThat(round.groups()).allMatch(group -> group.torn().isEmpty());
         var needs = round.groups().stream().flatMap(group -> group.needs().stream()).toList();
@@ -218,6 +305,10 @@ class RoundTest {
           var look = (Need.Look) need;
           var seen = (StoreAnswer.Seen) perform(new StoreStep.Look(look.key(), look.selected(),
               look.isOfValues() ? Outlines.WHOLE : Outlines.LARGE_BYTES));
+          if (format == Format.FOURTH && look.selected() instanceof Selected.Range range) {
+            assertThat(range.isByPlace() || range.valueHash().isPresent()).as("%s is new in format 5", range).isFalse();
+          }
+          listed += seen.survey().listed().size();
           jobs.forEach(job -> job.fetched().onSeen(look, seen));
         }
       }

@@ -15,11 +15,9 @@ import java.util.List;
 
 /** The table's group {@code sorted-set}. */
 final class SortedSetSpecs {
-  private static final String TO_NEARER_END = "O(N) where N is the distance of the member from the nearer end.";
-  private static final String SMALLER_SIDE = "O(N) where N counts the members inside or outside of the range, "
-      + "whichever are fewer.";
-  private static final String BY_INDEX = "O(S+N) where N counts the members in the range, and S is the offset, or the "
-      + "distance of an index from the nearer end.";
+  private static final String BY_RANK = "O(log(N)) with N being the number of elements in the sorted set.";
+  private static final String BY_INDEX = "O(log(N)+M) with N being the number of elements in the sorted set and M the "
+      + "number of elements in the range.";
 
   private SortedSetSpecs() {}
 
@@ -43,9 +41,9 @@ final class SortedSetSpecs {
         words -> new SortedSetCommand.Score(words.get(1), Words.from(words, 2), true));
     group.row("ZCARD key", 2, "readonly merges fast key:RO", KeyRange.ONE, "1.2.0", "O(1)",
         "Returns the number of members in a sorted set.", words -> new SortedSetCommand.Card(words.get(1)));
-    group.row("ZRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", TO_NEARER_END,
+    group.row("ZRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", BY_RANK,
         "Returns the index of a member in a sorted set ordered by ascending scores.", SortedSetParsing.rank("zrank"));
-    group.row("ZREVRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", TO_NEARER_END,
+    group.row("ZREVRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", BY_RANK,
         "Returns the index of a member in a sorted set ordered by descending scores.",
         SortedSetParsing.rank("zrevrank"));
     group.row("ZRANDMEMBER key [count [WITHSCORES]]", -2, "readonly merges tip:nondeterministic_output", KeyRange.ONE,
@@ -92,10 +90,10 @@ final class SortedSetSpecs {
             + "can consider it O(log(N)).",
         "Returns members in a sorted set within a lexicographical range in reverse order.",
         MemberRangeParsing.range(Bounds.LEX, true));
-    group.row("ZCOUNT key min=double max=double", 4, "readonly merges fast", KeyRange.ONE, "2.0.0", SMALLER_SIDE,
+    group.row("ZCOUNT key min=double max=double", 4, "readonly merges fast", KeyRange.ONE, "2.0.0", BY_RANK,
         "Returns the count of members in a sorted set that have scores within a range.",
         MemberRangeParsing.count(Bounds.SCORE));
-    group.row("ZLEXCOUNT key min max", 4, "readonly merges fast", KeyRange.ONE, "2.8.9", SMALLER_SIDE,
+    group.row("ZLEXCOUNT key min max", 4, "readonly merges fast", KeyRange.ONE, "2.8.9", BY_RANK,
         "Returns the number of members in a sorted set within a lexicographical range.",
         MemberRangeParsing.count(Bounds.LEX));
   }

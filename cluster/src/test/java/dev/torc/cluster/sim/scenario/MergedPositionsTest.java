@@ -1,0 +1,57 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.command.option.Level;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Draws and searches on the merged path. */
+class MergedPositionsTest {
+  private static final int SIZE = 60;
+
+  private long listed;
+  private final Schedule schedule = new Schedule() {
+    @Override
+    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+      var answer = super.perform(store, step, now);
+      listed += answer instanceof StoreAnswer.HeldRange held ? held.others().listed().size() : 0;
+      return answer;
+    }
+  }.begin(3, false, "k").withQuickDisks();
+
+  private void fill(String command, String each) {
+    schedule.call(schedule.connect(0).at(Level.ALL), command + " k "
+        + IntStream.range(0, SIZE).mapToObj(i -> each.replace("#", "" + i)).collect(Collectors.joining(" ")));
+  }
+
+  private String merged(String line) {
+    return schedule.call(schedule.connect(1).at(Level.ONE), line).getFirst();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SADD, m#, SRANDMEMBER", "HSET, m# v, HRANDFIELD", "ZADD, 1 m#, ZRANDMEMBER"})
+  void aDrawReadsItsElementsByTheirRanks(String command, String each, String draw) {
+    fill(command, each);
+    assertThat(Stream.of(merged(draw + " k 12").split(" ")).filter(word -> word.startsWith("m"))).hasSize(12)
+        .doesNotHaveDuplicates();
+    assertThat(listed).isBetween(12L, 3 * 12L);
+  }
+
+  @Test
+  void aSearchGetsOnlyItsMatches() {
+    fill("RPUSH", "item#");
+    assertThat(merged("LPOS k item57")).isEqualTo(":57");
+    assertThat(merged("LPOS k item3 RANK -1")).isEqualTo(":3");
+    assertThat(merged("LREM k 0 item40")).isEqualTo(":1");
+    assertThat(listed).isBetween(3L, 12L);
+  }
+}
