@@ -88,6 +88,8 @@ public final class StorageShard {
   private long backgroundDueMillis;
   /** The records that requests have written while background batches have waited. */
   private long written;
+  /** Whether a thread has waited for a long call of {@link #performNow}. The next call then does not overtake it. */
+  private volatile boolean isOverdue;
   private volatile boolean stopping;
   private volatile boolean broken;
 
@@ -200,13 +202,15 @@ public final class StorageShard {
    * steps have no epoch, and the answers name no locks. They follow all that the ledger has queued.
    */
   public List<StoreAnswer> performNow(List<StoreStep> steps) {
-    if (!inUse.tryLock()) {
+    if (isOverdue || !inUse.tryLock()) {
       inUse.lock();
     }
+    long beganMillis = host.time().get().steadyMillis();
     try {
       performOfLedger();
       return steps.isEmpty() ? List.of() : performInAnyEpoch(RecordTask.Kind.MERGE, steps);
     } finally {
+      isOverdue = inUse.hasQueuedThreads() && host.time().get().steadyMillis() > beganMillis;
       inUse.unlock();
     }
   }

@@ -19,6 +19,7 @@ public final class CachingKeyspace implements Keyspace {
   private static final long MOST_BYTES = 4 << 20;
   private static final int MOST_KEYS = 64;
   private static final int MOST_WALKED = 64;
+  private static final int MAX_COUNTED = 8;
 
   private final Keyspace inner;
   /** The key that was used last is at the end. */
@@ -49,8 +50,8 @@ public final class CachingKeyspace implements Keyspace {
   public int countBetween(KeyName key, SortPosition from, SortPosition to) {
     listings += DIRECT_LISTINGS / 4;
     var order = orderOf(key);
-    long walked = order == null ? MOST_WALKED : order.between(from, to, false, 0).limit(MOST_WALKED).count();
-    return walked < MOST_WALKED ? (int) walked : inner.countBetween(key, from, to);
+    long walked = order == null ? MAX_COUNTED : order.between(from, to, false, 0).limit(MAX_COUNTED).count();
+    return walked < MAX_COUNTED ? (int) walked : inner.countBetween(key, from, to);
   }
 
   /** A loop mostly finds its items near an end. There it would pass all that it has removed before. */

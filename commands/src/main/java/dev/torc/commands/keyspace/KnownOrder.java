@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 final class KnownOrder {
   /** The keyspace skips a longer distance, because it need not read the elements for that. */
-  private static final int LONGEST_WALK = 256;
+  private static final int LONGEST_WALK = 32;
   private static final long AHEAD_BYTES = 1 << 20;
   /** The memory of an element or a span, beside its strings. */
   private static final long EACH_BYTES = 200;
