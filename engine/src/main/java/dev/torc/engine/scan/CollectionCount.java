@@ -84,6 +84,9 @@ final class CollectionCount {
 
   /** Null until a read skips or counts many elements. */
   private Positions positions;
+
+  /** Null until a read passes many deleted entries. */
+  private Holes holes;
   /** How many deleted entries of the index reads have passed, beyond one time for each. */
   private long wasted;
   /** Whether it has followed only a part of a trimming. */
@@ -250,6 +253,16 @@ final class CollectionCount {
     return positions != null && isComplete() && positions.hasOvergrown();
   }
 
+  /** Null if there are none. */
+  Holes holes() {
+    return holes;
+  }
+
+  void onHole(Holes.Span span, long deletedEntries) {
+    holes = holes == null ? new Holes() : holes;
+    holes.onPassed(span, deletedEntries);
+  }
+
   /** A read has passed so many deleted entries of the index. */
   void onPassed(long deletedEntries) {
     wasted += deletedEntries;
@@ -282,7 +295,8 @@ final class CollectionCount {
 
   /** Without the positions. */
   long memoryBytes() {
-    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count);
+    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count)
+        + (holes == null ? 0 : holes.memoryBytes());
   }
 
   /**
@@ -423,6 +437,9 @@ final class CollectionCount {
     if (positions != null) {
       positions.add(order, 1);
     }
+    if (holes != null) {
+      holes.onAdded(order);
+    }
     if (count > MOST_LISTED || orderBytes > MOST_LISTED_BYTES) {
       orders = null;
     } else if (orders != null) {
@@ -454,6 +471,7 @@ final class CollectionCount {
     end = null;
     left = 0;
     positions = null;
+    holes = null;
     orders = new ArrayList<>();
     orderBytes = 0;
   }

@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.TableCursor;
@@ -9,8 +10,9 @@ import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.LongSupplier;
+import java.util.function.Function;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Slice;
@@ -40,8 +42,8 @@ abstract class OrderCursor implements AutoCloseable {
   public void close() {}
 
   /**
-   * The orders of the elements. Deleted entries outside the bounds of the collection are not touched: to pass 100,000
-   * of them takes RocksDB 13 ms.
+   * The orders of the elements. Deleted entries outside the bounds of the collection or in its {@link Holes} are not
+   * touched: to pass 100,000 of them takes RocksDB 13 ms.
    *
    * @param to null for the end of the collection
    */
@@ -55,8 +57,14 @@ abstract class OrderCursor implements AutoCloseable {
     if (!count.isComplete()) {
       return inIndex(count, count.type(), from, to, isReversed, reader);
     }
-    return inIndex(count, count.type(), from.compareTo(count.first()) < 0 ? count.first() : from,
-        to == null || to.compareTo(count.end()) > 0 ? count.end() : to, isReversed, reader);
+    var span = new Holes.Span(from.compareTo(count.first()) < 0 ? count.first() : from,
+        to == null || to.compareTo(count.end()) > 0 ? count.end() : to);
+    if (count.holes() == null) {
+      return inIndex(count, count.type(), span.from(), span.to(), isReversed, reader);
+    }
+    var parts = count.holes().outside(span);
+    return new InParts((isReversed ? parts.reversed() : parts).iterator(),
+        part -> inIndex(count, count.type(), part.from(), part.to(), isReversed, reader));
   }
 
   /** The entries of the index, also those of elements that are deleted. */
@@ -77,7 +85,7 @@ abstract class OrderCursor implements AutoCloseable {
       RecordReader reader) {
     return to != null && from.compareTo(to) >= 0 || !reader.tables().has(Table.ORDER)
         ? new InMemory(List.of())
-        : new InIndex(count, type, from, to, isReversed, reader.tables());
+        : new InIndex(count, type, new Holes.Span(from, to), isReversed, reader);
   }
 
   private static int index(List<Bytes> orders, Bytes order) {
@@ -109,9 +117,55 @@ abstract class OrderCursor implements AutoCloseable {
     }
   }
 
+  private static final class InParts extends OrderCursor {
+    private final Iterator<Holes.Span> parts;
+    private final Function<Holes.Span, OrderCursor> opening;
+    private OrderCursor current = new InMemory(List.of());
+
+    private InParts(Iterator<Holes.Span> parts, Function<Holes.Span, OrderCursor> opening) {
+      this.parts = parts;
+      this.opening = opening;
+    }
+
+    @Override
+    boolean next() throws RocksDBException {
+      while (!current.next()) {
+        if (!parts.hasNext()) {
+          return false;
+        }
+        close();
+        current = opening.apply(parts.next());
+      }
+      return true;
+    }
+
+    @Override
+    Bytes order() {
+      return current.order();
+    }
+
+    @Override
+    State state() {
+      return current.state();
+    }
+
+    @Override
+    byte[] entry() {
+      return current.entry();
+    }
+
+    @Override
+    public void close() {
+      current.close();
+      current = new InMemory(List.of());
+    }
+  }
+
   private static final class InIndex extends OrderCursor {
     private final CollectionCount count;
-    private final LongSupplier passedDeletions;
+    private final Holes.Span span;
+    private final boolean notesHoles;
+    private final Tables.PassedDeletions deletions;
     private final boolean isAllLive;
     private final boolean isReversed;
     private final byte[] head;
@@ -120,17 +174,23 @@ abstract class OrderCursor implements AutoCloseable {
     private final ReadOptions options;
     private final TableCursor entries;
     private boolean hasBegun;
-    /** Null until it is asked for. */
+    private long checkedDeletions;
+
+    // Each is null until it is asked for.
+    private Bytes order;
     private byte[] entry;
 
-    private InIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed, Tables tables) {
+    private InIndex(CollectionCount count, ValueType type, Holes.Span span, boolean isReversed, RecordReader reader) {
+      var tables = reader.tables();
       this.count = count;
-      this.passedDeletions = tables.countPassedDeletions();
+      this.span = span;
+      this.notesHoles = reader.isBetweenCommits() && count.isComplete() && type == count.type() && span.to() != null;
+      this.deletions = tables.countPassedDeletions();
       this.isAllLive = count.isAllLive();
       this.isReversed = isReversed;
       this.head = OrderKey.ofCollection(count.collection(), type);
-      this.lower = new Slice(OrderKey.of(head, from));
-      this.upper = new Slice(to == null ? OrderKey.behind(head) : OrderKey.of(head, to));
+      this.lower = new Slice(OrderKey.of(head, span.from()));
+      this.upper = new Slice(span.to() == null ? OrderKey.behind(head) : OrderKey.of(head, span.to()));
       this.options = new ReadOptions().setVerifyChecksums(true).setIterateLowerBound(lower).setIterateUpperBound(upper);
       this.entries = tables.iterate(Table.ORDER, options);
     }
@@ -146,14 +206,33 @@ abstract class OrderCursor implements AutoCloseable {
       } else {
         entries.seekToFirst();
       }
-      hasBegun = true;
+      var left = order;
+      order = null;
       entry = null;
+      if (notesHoles && (left != null || !hasBegun)) {
+        noteHole(left);
+      }
+      hasBegun = true;
       return entries.isValid();
+    }
+
+    /** @param left the order before the last move; null if that was the first one */
+    private void noteHole(Bytes left) {
+      long passed = deletions.count() - checkedDeletions;
+      checkedDeletions += passed;
+      if (passed >= Holes.MIN_DELETED) {
+        var reached = entries.isValid() ? order() : null;
+        var low = isReversed ? reached : left;
+        var high = isReversed ? left : reached;
+        count.onHole(new Holes.Span(low == null ? span.from() : Survey.behind(low), high == null ? span.to() : high),
+            passed);
+      }
     }
 
     @Override
     Bytes order() {
-      return OrderKey.order(entries.key(), head);
+      order = order == null ? OrderKey.order(entries.key(), head) : order;
+      return order;
     }
 
     @Override
@@ -169,7 +248,8 @@ abstract class OrderCursor implements AutoCloseable {
 
     @Override
     public void close() {
-      count.onPassed(passedDeletions.getAsLong());
+      count.onPassed(deletions.count());
+      deletions.close();
       entries.close();
       options.close();
       upper.close();

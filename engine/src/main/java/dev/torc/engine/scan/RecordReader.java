@@ -26,20 +26,31 @@ final class RecordReader {
   private final RecordCache cache;
   private final Tables tables;
   private final int aboveBytes;
+  private final boolean isBetweenCommits;
 
   /** What was read from the disk only to be omitted. */
   private long omittedBytes;
 
   /** For counts and indexes, which need no value. */
   RecordReader(RecordCache cache, Tables tables) {
-    this(cache, tables, Outlines.SMALL_BYTES);
+    this(cache, tables, Outlines.SMALL_BYTES, false);
   }
 
   /** @param tables null if only the cache may be used */
   RecordReader(RecordCache cache, Tables tables, int aboveBytes) {
+    this(cache, tables, aboveBytes, true);
+  }
+
+  private RecordReader(RecordCache cache, Tables tables, int aboveBytes, boolean isBetweenCommits) {
+    this.isBetweenCommits = isBetweenCommits;
     this.cache = cache;
     this.tables = tables;
     this.aboveBytes = aboveBytes;
+  }
+
+  /** Whether the disk has all that the counts have. That holds for the steps that read. */
+  boolean isBetweenCommits() {
+    return isBetweenCommits;
   }
 
   int aboveBytes() {

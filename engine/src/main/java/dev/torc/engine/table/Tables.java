@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -262,16 +262,30 @@ public final class Tables implements AutoCloseable {
     db.setPerfLevel(PerfLevel.DISABLE);
   }
 
-  /** Counts the deleted entries that the iterators of the calling thread pass, until the result is asked for, once. */
-  public LongSupplier countPassedDeletions() {
-    var level = db.getPerfLevel();
-    db.setPerfLevel(PerfLevel.ENABLE_COUNT);
-    var counters = db.getPerfContext();
-    long before = counters.getInternalDeleteSkippedCount();
-    return () -> {
-      db.setPerfLevel(level);
+  /** Counts the deleted entries that the iterators of this thread pass, until it is closed. */
+  public final class PassedDeletions implements AutoCloseable {
+    private final PerfLevel level = db.getPerfLevel();
+    private final PerfContext counters;
+    private final long before;
+
+    private PassedDeletions() {
+      db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+      counters = db.getPerfContext();
+      before = counters.getInternalDeleteSkippedCount();
+    }
+
+    public long count() {
       return counters.getInternalDeleteSkippedCount() - before;
-    };
+    }
+
+    @Override
+    public void close() {
+      db.setPerfLevel(level);
+    }
+  }
+
+  public PassedDeletions countPassedDeletions() {
+    return new PassedDeletions();
   }
 
   /** A cursor over all keys of a table whose keys are {@link DiskKey}s. The caller closes it before this object. */
