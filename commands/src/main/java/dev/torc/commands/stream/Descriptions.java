@@ -63,7 +63,7 @@ final class Descriptions {
         .add("max-deleted-entry-id", header.maxDeletedId()).add("entries-added", header.added())
         .add("recorded-first-entry-id", stream.firstId());
     if (fullCount.isEmpty()) {
-      return fields.add("groups", stream.groups().size()).add("first-entry", outermost(false))
+      return fields.add("groups", stream.count(Layout.GROUPS)).add("first-entry", outermost(false))
           .add("last-entry", outermost(true)).reply();
     }
     long count = fullCount.getAsLong();
@@ -96,10 +96,10 @@ final class Descriptions {
 
   RespValue ofGroups() {
     return RespValue.array(stream.groups().stream().map(group -> {
-      var consumers = group.consumers();
+      var sizes = group.sizes();
       return withProgress(
-          named(group.state().name()).add("consumers", consumers.size()).add("pending", pending(consumers)),
-          group).reply();
+          named(group.state().name()).add("consumers", sizes.consumers()).add("pending", sizes.pending()), group)
+          .reply();
     }).toList());
   }
 

@@ -82,6 +82,17 @@ final class OpenGroup {
         .map(found -> Layout.Consumer.of(state.name(), run.counted(found))).toList();
   }
 
+  record Sizes(long consumers, long pending) {}
+
+  /** A few consumers are read, because they count their pending entries. */
+  Sizes sizes() {
+    var span = Layout.consumers(state.name());
+    var few = stream.list(span, false).limit(OpenStream.FEW).map(it -> Layout.Consumer.of(state.name(), it)).toList();
+    return few.size() < OpenStream.FEW
+        ? new Sizes(few.size(), few.stream().mapToLong(Layout.Consumer::pending).sum())
+        : new Sizes(stream.count(span), stream.count(Layout.pending(state.name(), StreamId.ZERO, StreamId.LAST)));
+  }
+
   /** The consumer asks for entries. It is created if it does not exist. */
   void onSeen(Bytes name) {
     long nowMillis = run.input().nowMillis();

@@ -25,6 +25,8 @@ final class OpenStream {
    */
   private static final long TRIMMED_FOR_ELEMENT = 10;
 
+  static final int FEW = 32;
+
   private final CommandRun run;
   private final KeyName key;
   private final OpenCollection elements;
@@ -87,6 +89,12 @@ final class OpenStream {
   /** The caller counts the elements that it keeps. */
   Stream<KeyElement> list(Layout.Span span, boolean isDescending) {
     return elements.between(span.from(), span.to(), isDescending, 0);
+  }
+
+  /** A few elements are listed, so that the store need not read the whole index for their positions. */
+  long count(Layout.Span span) {
+    long listed = list(span, false).limit(FEW).count();
+    return listed < FEW ? listed : elements.countBetween(span.from(), span.to());
   }
 
   Optional<OpenGroup> group(Bytes name) {
