@@ -42,7 +42,11 @@ final class Model {
   }
 
   RespValue execute(String line) {
-    var command = PARSER.parse(Stream.of(line.split(" ")).map(Bytes::of).toList());
+    return execute(Stream.of(line.split(" ")).map(Bytes::of).toList());
+  }
+
+  RespValue execute(List<Bytes> words) {
+    var command = PARSER.parse(words);
     var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, segmentation));
     events = executed.events();
     rest = executed.rest();

@@ -10,11 +10,14 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SegmentedStringsTest {
@@ -29,17 +32,18 @@ class SegmentedStringsTest {
       GETRANGE $k $i $i; STRLEN $k; MGET $k $k; BITCOUNT $k $i $i; BITPOS $k 0; BITOP XOR $k $k $k; LCS $k $k; \
       SET $k $v; SET $k $v KEEPTTL GET; SETNX $k $v; GETDEL $k; GETEX $k PX 9; PEXPIRE $k 7; PERSIST $k; PTTL $k; \
       TYPE $k; RENAME $k $k; COPY $k $k REPLACE; DUMP $k; INCR $k; PFADD $k $v; LPUSH $k $v; HGET $k f; SORT $k; \
-      DEL $k; SCAN 0 TYPE string; DIGEST $k; SET $k $v IFNE $v""".split("; "));
+      BITPOS $k 1 $i; BITPOS $k 0 $b $b BIT; BITCOUNT $k; BITOP AND $k $k $k; BITFIELD $k SET i64 $b 0; \
+      BITOP NOT $k $k; DEL $k; SCAN 0 TYPE string; DIGEST $k; SET $k $v IFNE $v""".split("; "));
 
   private final MemoryKeyspace keyspace = new MemoryKeyspace();
   private final Model model = new Model(keyspace, new CommandLimits(2 * LARGE, 8L * LARGE));
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 8})
-  void eachCommandAnswersAsForAWholeString(int segmentBytes) {
+  @CsvSource({"1, false", "2, true", "2, false", "3, false", "8, true", "8, false"})
+  void eachCommandAnswersAsForAWholeString(int segmentBytes, boolean storesZeros) {
     var random = new SplittableRandom(segmentBytes);
     var whole = new Model();
-    model.segmentation = new Segmentation(segmentBytes, segmentBytes, Long.MAX_VALUE);
+    model.segmentation = new Segmentation(segmentBytes, segmentBytes, Long.MAX_VALUE, storesZeros);
     int withSegments = 0;
     for (int i = 0; i < 5_000; i++) {
       var line = PLACE.matcher(FORMS.get(random.nextInt(FORMS.size()))).replaceAll(it -> word(it.group(1), random));
@@ -48,6 +52,9 @@ class SegmentedStringsTest {
       assertThat(model.execute(line)).as(line).isEqualTo(whole.execute(line));
       assertThat(model.events()).as(line).isEqualTo(whole.events());
       withSegments += hasSegments() ? 1 : 0;
+      if (hasSegments()) {
+        assertThat(storesZeros ? head().gaps() : storedZeros()).as(line).isZero();
+      }
     }
     assertThat(withSegments).isGreaterThan(500);
   }
@@ -90,19 +97,71 @@ class SegmentedStringsTest {
   @Test
   void aStringStaysWholeIfItsSegmentsWouldExceedTheBatch() {
     model.segmentation = Segmentation.USUAL.within(100_001);
-    assertThat(model.ask("SETRANGE a 100000 x")).isEqualTo("100001");
+    assertThat(model.ask("SETRANGE a 1 " + "x".repeat(100_000))).isEqualTo("100001");
     assertThat(hasSegments()).isFalse();
   }
 
   @Test
   void segmentsOfDifferentStatesAreNoValue() {
-    model.segmentation = new Segmentation(2, 2, Long.MAX_VALUE);
+    model.segmentation = new Segmentation(2, 2, Long.MAX_VALUE, false);
     model.execute("APPEND a 112233");
     keyspace.putElement(KEY, KeyElement.item(StringSegments.name(0), Bytes.of("22")));
     keyspace.putElement(KEY, KeyElement.item(StringSegments.name(1), Bytes.of("11")));
     assertThat(model.ask("GET a")).startsWith("-TRYAGAIN");
     keyspace.removeElement(KEY, StringSegments.name(2));
     assertThat(model.ask("GETRANGE a 4 5")).startsWith("-TRYAGAIN");
+  }
+
+  @Test
+  void aSegmentThatAReplicaLacksIsNoGap() {
+    model.segmentation = new Segmentation(2, 2, Long.MAX_VALUE, false);
+    model.execute("SETRANGE a 8 1122");
+    assertThat(model.ask("GETBIT a 2")).isEqualTo("0");
+    keyspace.removeElement(KEY, StringSegments.name(4));
+    assertThat(Stream.of("GETRANGE a 8 9", "GET a", "BITCOUNT a", "BITPOS a 1").map(model::ask))
+        .allMatch(reply -> reply.startsWith("-TRYAGAIN"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SETBIT a 70000000 1", "SETRANGE a 8750000 x", "BITFIELD a SET u8 70000000 1", "COPY far a",
+      "RENAME far a", "BITOP OR a far far", "BITOP AND a far dense", "SETBIT a 5 1; SETBIT a 70000000 0",
+      "BITOP NOT ones far; BITOP NOT a ones", "COPY far a; SETBIT a 9 1; SETBIT a 9 0", "RESTORE a 0 DUMP"})
+  void aSegmentOfZerosTakesNoSpace(String lines) {
+    model.segmentation = Segmentation.USUAL;
+    model.execute("SETBIT far 70000000 1");
+    model.execute("BITOP NOT dense far");
+    model.execute("SETBIT dense 70000000 1");
+    var dump = ((RespValue.Bulk) model.execute("DUMP far")).bytes();
+    for (var line : lines.split("; ", -1)) {
+      model.execute(Stream.of(line.split(" ", -1)).map(word -> word.equals("DUMP") ? dump : Bytes.of(word)).toList());
+    }
+    assertThat(keyspace.count(KEY)).as("the head and one segment").isEqualTo(2);
+    assertThat(model.ask("STRLEN a")).isEqualTo("8750001");
+  }
+
+  /** Such a member takes an absent segment for an error, and decodes three numbers of the head. */
+  @Test
+  void besideAMemberOfFormatFourAllSegmentsAreStored() {
+    model.segmentation = Segmentation.USUAL.storingZeros();
+    Stream.of("SETBIT a 400000 1", "SETBIT a 800000 1", "SETBIT a 400000 0").forEach(model::execute);
+    assertThat(keyspace.count(KEY)).isEqualTo(1 + 98);
+    assertThat(keyspace.element(KEY, StringSegments.HEAD).orElseThrow().value().size()).isEqualTo(3 + 2 + 8);
+    model.execute("BITOP OR b a");
+    assertThat(keyspace.root(new KeyName(0, Bytes.of("b"))).orElseThrow().type()).isEqualTo(ValueType.STRING);
+
+    model.segmentation = Segmentation.USUAL;
+    Stream.of("SETBIT a 1600000 1", "SETBIT a 800000 0").forEach(model::execute);
+    assertThat(keyspace.count(KEY)).isEqualTo(1 + 98);
+    assertThat(model.ask("BITPOS a 1")).isEqualTo("1600000");
+  }
+
+  private StringSegments head() {
+    return StringSegments.decode(keyspace.element(KEY, StringSegments.HEAD).orElseThrow().value());
+  }
+
+  private int storedZeros() {
+    return (int) keyspace.elements(KEY, 0, 1_000).items().stream().map(KeyElement::value)
+        .filter(it -> it.equals(Bytes.of(new byte[it.size()]))).count();
   }
 
   private boolean hasSegments() {

@@ -53,6 +53,7 @@ public final class Bytes implements Comparable<Bytes>, Payload {
   }
 
   /** A copy of the bytes from {@code from} (inclusive) to {@code to} (exclusive). */
+  @Override
   public Bytes slice(int from, int to) {
     return of(Arrays.copyOfRange(array, from, to));
   }

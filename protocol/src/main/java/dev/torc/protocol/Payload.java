@@ -7,6 +7,11 @@ public interface Payload {
   /** This may read them from a store. So a caller that needs only the size or the presence of a value does not ask. */
   Bytes bytes();
 
+  /** The bytes from one offset to before the other. This may cost less than reading all of them. */
+  default Bytes slice(int from, int to) {
+    return bytes().slice(from, to);
+  }
+
   /** The bytes that are in memory. */
   default int heldBytes() {
     return 0;

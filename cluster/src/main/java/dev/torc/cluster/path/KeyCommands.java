@@ -1,5 +1,6 @@
 package dev.torc.cluster.path;
 
+import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.path.order.Admission;
@@ -48,12 +49,12 @@ public final class KeyCommands {
 
   /** @param crossSlot whether the keys of one command may lie in several slots */
   public KeyCommands(KeyRequests requests, BlockedClients.Shared blocked, Admission admission, CommandLimits limits,
-      boolean crossSlot) {
+      ValueBlocks blocks, boolean crossSlot) {
     this.requests = requests;
     this.paths = new Paths(requests);
     this.lines = new Lines(requests, blocked, admission);
     this.plain = new PlainCommands(requests);
-    this.merged = new MergedCommands(requests, limits);
+    this.merged = new MergedCommands(requests, limits, blocks);
     this.large = new LargeCommands(requests, merged);
     this.receipts = new PopReceipts(requests);
     this.waits = new Waits(requests, blocked, lines, receipts);

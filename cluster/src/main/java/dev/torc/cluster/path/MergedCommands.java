@@ -2,6 +2,7 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.commit.execution.MergedRun;
 import dev.torc.cluster.commit.execution.Need;
+import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -36,8 +37,10 @@ import java.util.function.Function;
 final class MergedCommands {
   private final KeyRequests requests;
   private final CommandInterpreter interpreter;
+  private final ValueBlocks blocks;
 
-  MergedCommands(KeyRequests requests, CommandLimits limits) {
+  MergedCommands(KeyRequests requests, CommandLimits limits, ValueBlocks blocks) {
+    this.blocks = blocks;
     this.requests = requests;
     this.interpreter = new CommandInterpreter(limits);
   }
@@ -145,7 +148,7 @@ final class MergedCommands {
     private final long nowMillis = requests.loop().wallMillis();
     /** Each run draws the same numbers, so it needs the same elements. */
     private final long seed = requests.loop().random().nextLong();
-    private final MergedRun run = new MergedRun(nowMillis, seed, requests.format());
+    private final MergedRun run = new MergedRun(nowMillis, seed, requests.format(), blocks);
 
     private Reading(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
         BiConsumer<MergedRun, CommandInterpreter.Executed> then) {

@@ -8,6 +8,7 @@ import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.commands.algorithm.SparseBytes;
 import dev.torc.commands.algorithm.StringSegments;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -167,7 +168,9 @@ final class WholeStrings {
         readPage(page.lastPlace() + 1, begun, elements);
         return;
       }
-      var whole = StringSegments.join(elements);
+      var parts = StringSegments.join(elements);
+      parts.ifPresent(it -> by.memory().charge(it.gapBytes()));
+      var whole = parts.map(SparseBytes::whole);
       boolean isDeleted = SegmentedValues.areDeleted(record);
       onRecord(
           whole.isPresent() || isDeleted ? SegmentedValues.joined(record, whole.filter(it -> !isDeleted)) : record);

@@ -118,7 +118,7 @@ public final class CommandRun {
   /** A string in segments as a whole one. Any other key stays as {@link #find} has returned it. */
   public Optional<Root> whole(KeyName key, Optional<Root> root) {
     return root.isPresent() && root.get().type() == ValueType.SEGMENTS
-        ? Optional.of(Root.string(OpenString.join(keyspace, key), root.get().expiresAtMillis()))
+        ? Optional.of(Root.string(OpenString.list(keyspace, key).whole(), root.get().expiresAtMillis()))
         : root;
   }
 
@@ -126,6 +126,11 @@ public final class CommandRun {
   public OpenString string(Bytes name, Optional<Root> root) {
     CommandError.unless(root.isEmpty() || root.get().type().isString(), Errors.WRONG_TYPE);
     return new OpenString(this, key(name), root);
+  }
+
+  /** As {@link #string}, for a key of any database. Only {@link OpenString#store} takes a key of another type. */
+  public OpenString anyString(KeyName key, Optional<Root> root) {
+    return new OpenString(this, key, root);
   }
 
   /** A collection for a command that may change it. */

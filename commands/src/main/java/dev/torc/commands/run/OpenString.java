@@ -1,5 +1,7 @@
 package dev.torc.commands.run;
 
+import dev.torc.commands.algorithm.Bits;
+import dev.torc.commands.algorithm.SparseBytes;
 import dev.torc.commands.algorithm.StringSegments;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.KeyName;
@@ -9,14 +11,20 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.stream.IntStream;
 
 /**
  * One string during a command that uses a part of it. A key that does not exist is an empty string. Of a string in
  * {@linkplain StringSegments segments}, only those are read and written that the command touches.
  */
-public final class OpenString {
+public final class OpenString implements Bits.Source {
   private static final int PAGE = 4_096;
+
+  /** So many segments of a range are read by their names, also if fewer are stored. */
+  private static final int FEW = 4;
   private static final String TORN = "TRYAGAIN the replicas that have answered lack a part of the string";
 
   private final CommandRun run;
@@ -25,6 +33,12 @@ public final class OpenString {
 
   /** Null until it is needed, and for a whole string. */
   private StringSegments head;
+
+  /** All stored segments; null until a range needs them. */
+  private SparseBytes listed;
+
+  /** The segments that a new value needs. */
+  private record Cut(int size, List<Integer> indexes) {}
 
   OpenString(CommandRun run, KeyName key, Optional<Root> root) {
     this.run = run;
@@ -36,10 +50,11 @@ public final class OpenString {
     return root;
   }
 
-  public boolean hasSegments() {
+  private boolean hasSegments() {
     return root.isPresent() && root.get().type() == ValueType.SEGMENTS;
   }
 
+  @Override
   public int length() {
     return hasSegments() ? head().length() : root.map(it -> it.payload().size()).orElse(0);
   }
@@ -52,16 +67,23 @@ public final class OpenString {
     return head;
   }
 
-  public Bytes whole() {
-    return hasSegments() ? join(run.keyspace(), key) : root.map(Root::value).orElse(Bytes.EMPTY);
+  // ---- reads
+
+  /** All that is stored. */
+  public SparseBytes all() {
+    if (!hasSegments()) {
+      return SparseBytes.of(root.map(Root::value).orElse(Bytes.EMPTY));
+    }
+    listed = listed == null ? list(run.keyspace(), key) : listed;
+    return listed;
   }
 
   /**
-   * Reads all segments of a key.
+   * Reads all stored segments of a key.
    *
    * @throws CommandError if they are not of one state
    */
-  public static Bytes join(Keyspace keyspace, KeyName key) {
+  public static SparseBytes list(Keyspace keyspace, KeyName key) {
     var elements = new LinkedHashMap<Bytes, Bytes>();
     long cursor = 0;
     do {
@@ -75,81 +97,137 @@ public final class OpenString {
   /** The bytes from one offset to before the other, as far as the string has them. */
   public Bytes slice(long from, long to) {
     int end = (int) Math.min(to, length());
-    if (from >= end) {
-      return Bytes.EMPTY;
-    }
-    if (!hasSegments()) {
-      return whole().slice((int) from, end);
-    }
-    int size = head.segmentBytes();
-    var part = new byte[end - (int) from];
-    boolean isWhole = true;
-    // A keyspace may take a segment for absent until it is fetched. So the run continues, and finds all that it needs.
-    for (int index = (int) from / size; index <= (end - 1) / size; index++) {
-      var segment = segment(index);
-      isWhole &= segment.size() == head.bytesOf(index);
-      copy(segment, (long) index * size, part, from);
-    }
-    CommandError.unless(isWhole, TORN);
-    return Bytes.of(part);
+    return from >= end ? Bytes.EMPTY : covering((int) from, end).slice((int) from, end);
   }
 
+  /** It reads the segments of the range or all stored ones, whichever are fewer. */
+  @Override
+  public SparseBytes covering(int from, int to) {
+    var parts = SparseBytes.zeros(length());
+    if (!hasSegments()) {
+      return parts.put(from, root.orElseThrow().payload().slice(from, to));
+    }
+    int first = from / head.segmentBytes();
+    int end = Math.ceilDiv(to, head.segmentBytes());
+    if (listed != null || end - first == head.count() || end - first > Math.max(FEW, head.stored())) {
+      return all();
+    }
+    boolean hasGaps = false;
+    boolean fits = true;
+    // A keyspace may take a segment for absent until it is fetched. So the run continues, and finds all that it needs.
+    for (int index = first; index < end; index++) {
+      var segment = segment(index);
+      hasGaps |= segment.size() == 0;
+      fits &= segment.size() == 0 || segment.size() == head.bytesOf(index);
+      parts.put(index * head.segmentBytes(), segment);
+    }
+    CommandError.unless(hasGuessed() || (fits && (!hasGaps || lacksOnlyGaps())), TORN);
+    return parts;
+  }
+
+  @Override
+  public boolean hasGuessed() {
+    return run.keyspace().hasGuessed();
+  }
+
+  /** Without a majority, the head may have arrived before a segment. */
+  private boolean lacksOnlyGaps() {
+    return head.gaps() > 0 && run.keyspace().count(key) > head.stored();
+  }
+
+  /** Empty if it is not stored. */
   private Bytes segment(int index) {
     return run.keyspace().element(key, StringSegments.name(index)).map(KeyElement::value).orElse(Bytes.EMPTY);
   }
 
-  /** Copies the bytes that both parts of the string have in common. Each part begins at its offset. */
-  private static void copy(Bytes source, long sourceOffset, byte[] target, long targetOffset) {
-    long from = Math.max(sourceOffset, targetOffset);
-    long to = Math.min(sourceOffset + source.size(), targetOffset + target.length);
-    if (from < to) {
-      System.arraycopy(source.array(), (int) (from - sourceOffset), target, (int) (from - targetOffset),
-          (int) (to - from));
+  // ---- writes
+
+  /** Writes the parts in place. Zeros extend the string to the length of the change. The key keeps its expiry. */
+  public void write(SparseBytes change) {
+    int length = Math.max(length(), change.length());
+    if (hasSegments()) {
+      var touched = touched(change, length);
+      if (run.input().segmentation().allows(touched.size(), head.segmentBytes(), length)) {
+        writeSegments(touched, length, List.of(change));
+        return;
+      }
     }
+    var layers = List.of(all(), change);
+    replace(layers, length, cut(layers, length), root.map(Root::expiresAtMillis).orElse(Root.NEVER));
   }
 
-  /** Writes these bytes at the offset. Zeros fill a gap. The key keeps its expiry. */
-  public void write(int offset, Bytes part) {
-    int end = offset + part.size();
-    if (hasSegments()
-        && run.input().segmentation().allows(end - Math.min(offset, length()), head().segmentBytes())) {
-      writeSegments(offset, part);
-      return;
-    }
-    var old = whole();
-    var value = Arrays.copyOf(old.array(), Math.max(old.size(), end));
-    copy(part, offset, value, 0);
-    replace(Bytes.of(value));
+  /** Replaces the key, whatever it holds. The value gets segments if they take less space than it does whole. */
+  public void store(SparseBytes value, long expiresAtMillis) {
+    var layers = List.of(value);
+    replace(layers, value.length(),
+        cut(layers, value.length()).filter(it -> Segmentation.bytes(it.indexes.size(), it.size) <= value.length()),
+        expiresAtMillis);
   }
 
-  /** The whole string after a change in place. */
-  public void replace(Bytes value) {
-    long expiresAtMillis = root.map(Root::expiresAtMillis).orElse(Root.NEVER);
-    var size = run.input().segmentation().segmentBytes(value.size());
-    var next = size.isEmpty()
-        ? Root.string(value, expiresAtMillis)
-        : Root.collection(ValueType.SEGMENTS).expiringAt(expiresAtMillis);
+  /** A last segment that is not full grows with the string. */
+  private SortedSet<Integer> touched(SparseBytes change, int length) {
+    int size = head.segmentBytes();
+    var indexes = change.segments(size, true);
+    if (length > head.length() && run.input().segmentation().storesZeros()) {
+      IntStream.range(head.length() / size, Math.ceilDiv(length, size)).forEach(indexes::add);
+    } else if (length > head.length() && head.length() % size > 0) {
+      indexes.add(head.length() / size);
+    }
+    return indexes;
+  }
+
+  /** The smallest segments that the command may write; empty if the value stays whole. */
+  private Optional<Cut> cut(List<SparseBytes> layers, int length) {
+    var rule = run.input().segmentation();
+    for (int size = rule.segmentBytes(); length > rule.aboveBytes() && size < length; size *= 2) {
+      int each = size;
+      var indexes = rule.storesZeros()
+          ? IntStream.range(0, Math.ceilDiv(length, size)).boxed().toList()
+          : layers.stream().flatMap(layer -> layer.segments(each, false).stream()).distinct().toList();
+      if (rule.allows(indexes.size(), size, length)) {
+        return Optional.of(new Cut(size, indexes));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** @param layers the parts of each cover those before it */
+  private void replace(List<SparseBytes> layers, int length, Optional<Cut> cut, long expiresAtMillis) {
+    var next = cut.isPresent()
+        ? Root.collection(ValueType.SEGMENTS).expiringAt(expiresAtMillis)
+        : Root.string(layers.size() == 1 ? layers.getFirst().whole() : overlaid(new byte[length], 0, layers),
+            expiresAtMillis);
     run.replace(key, root, next);
     root = Optional.of(next);
-    head = size.isEmpty() ? null : new StringSegments(0, size.getAsInt(), 0);
-    if (size.isPresent()) {
-      writeSegments(0, value);
-    }
+    head = cut.map(it -> new StringSegments(0, it.size, 0, 0)).orElse(null);
+    cut.ifPresent(it -> writeSegments(it.indexes, length, layers));
   }
 
-  private void writeSegments(int offset, Bytes part) {
+  private static Bytes overlaid(byte[] bytes, int offset, List<SparseBytes> layers) {
+    layers.forEach(layer -> layer.copyInto(bytes, offset));
+    return Bytes.of(bytes);
+  }
+
+  private void writeSegments(Iterable<Integer> indexes, int length, List<SparseBytes> layers) {
     int size = head.segmentBytes();
-    int end = offset + part.size();
-    var grown = new StringSegments(Math.max(head.length(), end), size, 0);
+    var grown = new StringSegments(length, size, 0, 0);
     long checksum = head.checksum();
-    for (int index = Math.min(offset, head.length()) / size; (long) index * size < end; index++) {
+    int stored = head.stored();
+    for (int index : indexes) {
       var old = index < head.count() ? segment(index) : Bytes.EMPTY;
-      var bytes = Arrays.copyOf(old.array(), grown.bytesOf(index));
-      copy(part, offset, bytes, (long) index * size);
-      run.keyspace().putElement(key, KeyElement.item(StringSegments.name(index), Bytes.of(bytes)));
-      checksum ^= StringSegments.term(index, old) ^ StringSegments.term(index, Bytes.of(bytes));
+      var now = overlaid(Arrays.copyOf(old.array(), grown.bytesOf(index)), index * size, layers);
+      if (run.input().segmentation().storesZeros() || !SparseBytes.areZeros(now.array(), 0, now.size())) {
+        run.keyspace().putElement(key, KeyElement.item(StringSegments.name(index), now));
+        checksum ^= StringSegments.term(index, now);
+        stored++;
+      } else if (old.size() > 0) {
+        run.keyspace().removeElement(key, StringSegments.name(index));
+      }
+      checksum ^= StringSegments.term(index, old);
+      stored -= old.size() > 0 ? 1 : 0;
     }
-    head = new StringSegments(grown.length(), size, checksum);
+    head = new StringSegments(length, size, checksum, grown.count() - stored);
+    listed = null;
     run.keyspace().putElement(key, KeyElement.item(StringSegments.HEAD, head.encoded()));
   }
 }

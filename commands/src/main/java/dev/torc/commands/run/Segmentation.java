@@ -1,19 +1,18 @@
 package dev.torc.commands.run;
 
-import java.util.OptionalInt;
-
 /**
- * When a string that is changed in place gets segments.
+ * When a string gets segments.
  *
  * @param aboveBytes a shorter string stays whole
  * @param segmentBytes the least size of a segment
  * @param roomBytes how much the command may still write
+ * @param storesZeros whether segments of zeros are stored. A member of format 4 needs them
  */
-public record Segmentation(int aboveBytes, int segmentBytes, long roomBytes) {
-  public static final Segmentation NEVER = new Segmentation(Integer.MAX_VALUE, 1, Long.MAX_VALUE);
+public record Segmentation(int aboveBytes, int segmentBytes, long roomBytes, boolean storesZeros) {
+  public static final Segmentation NEVER = new Segmentation(Integer.MAX_VALUE, 1, Long.MAX_VALUE, true);
 
   /** Each command of a pipeline may write another segment, so they are small. */
-  public static final Segmentation USUAL = new Segmentation(32 << 10, 1 << 10, Long.MAX_VALUE);
+  public static final Segmentation USUAL = new Segmentation(32 << 10, 1 << 10, Long.MAX_VALUE, false);
 
   /** One command writes no more segments. */
   private static final int MOST_SEGMENTS = 16_384;
@@ -22,22 +21,20 @@ public record Segmentation(int aboveBytes, int segmentBytes, long roomBytes) {
   private static final int EACH_BYTES = 200;
 
   public Segmentation within(long bytes) {
-    return new Segmentation(aboveBytes, segmentBytes, bytes);
+    return new Segmentation(aboveBytes, segmentBytes, bytes, storesZeros);
   }
 
-  /** The size of the segments for a string of this length; empty if it stays whole. */
-  OptionalInt segmentBytes(int length) {
-    for (long size = segmentBytes; length > aboveBytes && size < length; size *= 2) {
-      if (allows(length, (int) size)) {
-        return OptionalInt.of((int) size);
-      }
-    }
-    return OptionalInt.empty();
+  public Segmentation storingZeros() {
+    return new Segmentation(aboveBytes, segmentBytes, roomBytes, true);
   }
 
-  /** Whether the command may write so many bytes in segments of this size. */
-  boolean allows(long bytes, int size) {
-    long segments = Math.ceilDiv(bytes, size) + 2;
-    return segments <= MOST_SEGMENTS && bytes + 2L * size + segments * EACH_BYTES <= roomBytes;
+  /** Whether the command may write so many segments of a string. It always may if the whole string is no smaller. */
+  boolean allows(int segments, int size, int length) {
+    return segments < MOST_SEGMENTS && bytes(segments, size) <= Math.max(roomBytes, length);
+  }
+
+  /** What so many segments count in a batch, with the head and the key. */
+  static long bytes(int segments, int size) {
+    return (long) segments * size + (segments + 2L) * EACH_BYTES;
   }
 }

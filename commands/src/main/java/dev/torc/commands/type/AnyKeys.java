@@ -1,5 +1,6 @@
 package dev.torc.commands.type;
 
+import dev.torc.commands.algorithm.SparseBytes;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
@@ -151,7 +152,7 @@ public record AnyKeys(CommandRun run) {
 
   private void duplicate(KeyName from, Root root, KeyName to) {
     if (root.type().isString()) {
-      createAnew(to, run.whole(from, Optional.of(root)).orElseThrow(), List.of());
+      createAnew(to, run.anyString(from, Optional.of(root)).all(), root.expiresAtMillis());
     } else {
       var source = run.collection(from, Optional.of(root), root.type());
       run.checkElements(source.count());
@@ -162,10 +163,20 @@ public record AnyKeys(CommandRun run) {
   /** The key counts as a new one, also if it replaces another. */
   void createAnew(KeyName key, Root root, List<KeyElement> elements) {
     run.checkElements(elements.size());
+    clear(key);
+    run.create(key, root).addAll(elements);
+  }
+
+  /** The same for a string. */
+  void createAnew(KeyName key, SparseBytes value, long expiresAtMillis) {
+    clear(key);
+    run.anyString(key, Optional.empty()).store(value, expiresAtMillis);
+  }
+
+  private void clear(KeyName key) {
     if (run.find(key).isPresent()) {
       run.keyspace().remove(key);
     }
-    run.create(key, root).addAll(elements);
   }
 
   RespValue idleSeconds(Bytes name) {

@@ -1,5 +1,6 @@
 package dev.torc.commands.type;
 
+import dev.torc.commands.algorithm.SparseBytes;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
@@ -70,7 +71,11 @@ public record Dumps(CommandRun run) {
     if (run.hasPassed(root.expiresAtMillis())) {
       run.delete(key);
     } else {
-      new AnyKeys(run).createAnew(key, root, elements);
+      if (root.type() == ValueType.STRING) {
+        new AnyKeys(run).createAnew(key, SparseBytes.of(root.value()), root.expiresAtMillis());
+      } else {
+        new AnyKeys(run).createAnew(key, root, elements);
+      }
       run.emit("restore", key);
     }
     return RespValue.OK;

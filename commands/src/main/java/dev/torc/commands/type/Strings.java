@@ -3,6 +3,7 @@ package dev.torc.commands.type;
 import dev.torc.commands.algorithm.BitFields;
 import dev.torc.commands.algorithm.Bits;
 import dev.torc.commands.algorithm.CommonSubsequence;
+import dev.torc.commands.algorithm.SparseBytes;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
@@ -19,6 +20,7 @@ import dev.torc.protocol.command.option.Condition;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -56,10 +58,9 @@ public record Strings(CommandRun run) {
       case DataCommand.Dump dump -> new Dumps(run).dump(dump.key());
       case DataCommand.GetBit it ->
         RespValue.integer(Bits.at(view(it.key()).slice(it.offset() >>> 3, (it.offset() >>> 3) + 1), it.offset() & 7));
-      case DataCommand.BitCount it -> RespValue.integer(Bits.count(valueOf(run.readString(it.key())), it.range()));
-      case DataCommand.BitPos it -> RespValue.integer(run.readString(it.key())
-          .map(root -> Bits.position(root.value(), it.bit(), it.range(), it.isEndGiven())).orElse(-(long) it.bit()));
-      case DataCommand.GetBitFields it -> BitFields.reply(inPlace(view(it.key()), it.steps()).numbers);
+      case DataCommand.BitCount it -> RespValue.integer(Bits.count(view(it.key()), it.range()));
+      case DataCommand.BitPos it -> position(it);
+      case DataCommand.GetBitFields it -> BitFields.reply(perform(it.steps(), view(it.key()), SparseBytes.zeros(0)));
     };
   }
 
@@ -107,6 +108,13 @@ public record Strings(CommandRun run) {
   private RespValue range(DataCommand.GetRange range) {
     var string = view(range.key());
     return RespValue.bulk(string.slice(range.from(string.length()), range.to(string.length())));
+  }
+
+  private RespValue position(DataCommand.BitPos search) {
+    var string = view(search.key());
+    return RespValue.integer(string.root().isEmpty()
+        ? -(long) search.bit()
+        : Bits.position(string, search.bit(), search.range(), search.isEndGiven()));
   }
 
   /** A key of another type reads as nil. */
@@ -213,7 +221,7 @@ public record Strings(CommandRun run) {
     if (root.isEmpty()) {
       return RespValue.NIL;
     }
-    var value = string.whole();
+    var value = string.all().whole();
     get.expiry().ifPresent(
         expiry -> new AnyKeys(run).setExpiry(run.key(get.key()), root.get(), run.expiresAtMillis(expiry, Root.NEVER)));
     return RespValue.bulk(value);
@@ -223,15 +231,20 @@ public record Strings(CommandRun run) {
   private RespValue combine(DataCommand.BitOp operation) {
     var named = new TreeSet<Bytes>();
     var result = Bits.combine(operation.operation(), operation.sources().stream().map(key -> {
-      var source = valueOf(run.readString(key));
-      return named.add(key) ? source : run.counted(source);
+      var source = view(key).all();
+      if (!named.add(key)) {
+        run.count(1, source.length() - source.gapBytes());
+      }
+      return source;
     }).iterator());
-    if (result.size() == 0) {
-      run.delete(run.key(operation.destination()));
+    var key = run.key(operation.destination());
+    if (result.length() == 0) {
+      run.delete(key);
     } else {
-      set(operation.destination(), result, Expiry.NONE);
+      run.anyString(key, run.find(key)).store(result, Root.NEVER);
+      run.emit(ValueType.STRING, "set", key);
     }
-    return RespValue.integer(result.size());
+    return RespValue.integer(result.length());
   }
 
   // ---- changes of the value, which keep its expiry
@@ -264,7 +277,7 @@ public record Strings(CommandRun run) {
 
   private RespValue overwrite(Bytes key, OpenString string, long offset, Bytes part, String event) {
     CommandError.unless(offset <= (long) run.limits().maxValueBytes() - part.size(), Errors.STRING_TOO_LONG);
-    string.write((int) offset, part);
+    string.write(SparseBytes.endingWith((int) offset, part));
     run.emit(ValueType.STRING, event, run.key(key));
     return RespValue.integer(string.length());
   }
@@ -275,46 +288,38 @@ public record Strings(CommandRun run) {
         Errors.BIT_OFFSET);
     CommandError.unless(BitFields.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
     var string = open(fields.key());
-    var done = string.hasSegments() ? inPlace(string, fields.steps()) : onCopy(string, fields.steps());
-    if (done.hasChanged) {
+    var change = SparseBytes.zeros((int) BitFields.sizeAfter(fields.steps()));
+    var numbers = perform(fields.steps(), string, change);
+    if (!change.parts().isEmpty() || change.length() > string.length()) {
+      string.write(change);
       run.emit(ValueType.STRING, "setbit", run.key(fields.key()));
     }
-    return fields.isSetBit() ? RespValue.integer(done.numbers.getFirst().getAsLong()) : BitFields.reply(done.numbers);
+    return fields.isSetBit() ? RespValue.integer(numbers.getFirst().getAsLong()) : BitFields.reply(numbers);
   }
 
-  private record Fields(List<OptionalLong> numbers, boolean hasChanged) {}
-
-  /** A whole string is copied once for all steps. */
-  private static Fields onCopy(OpenString string, List<BitField.Step> steps) {
-    var result = BitFields.apply(string.whole(), steps);
-    boolean hasChanged = !result.value().equals(string.whole());
-    if (hasChanged) {
-      string.replace(result.value());
-    }
-    return new Fields(result.numbers(), hasChanged);
-  }
-
-  /** Each step uses only the bytes of its field. The string grows first, in one write. */
-  private static Fields inPlace(OpenString string, List<BitField.Step> steps) {
-    int size = (int) BitFields.sizeAfter(steps);
-    boolean hasChanged = size > string.length();
-    if (hasChanged) {
-      string.write(size - 1, Bytes.of(new byte[1]));
-    }
+  /**
+   * Each step reads only the bytes of its field.
+   *
+   * @param change gets each byte that a step changes
+   */
+  private static List<OptionalLong> perform(List<BitField.Step> steps, OpenString string, SparseBytes change) {
     var numbers = new ArrayList<OptionalLong>(steps.size());
     for (var step : steps) {
       var field = step.field();
-      long first = field.offset() >>> 3;
-      var bytes = string.slice(first, ((field.offset() + field.bits() - 1) >>> 3) + 1);
-      var result = BitFields.apply(bytes, List.of(new BitField.Step(step.kind(),
+      // A field that is only read may lie behind any string.
+      int first = (int) Math.min(field.offset() >>> 3, Integer.MAX_VALUE - Long.SIZE);
+      int size = Math.ceilDiv((int) (field.offset() & 7) + field.bits(), Byte.SIZE);
+      var old = change.copyInto(Arrays.copyOf(string.slice(first, (long) first + size).array(), size), first);
+      var result = BitFields.apply(Bytes.of(old), List.of(new BitField.Step(step.kind(),
           new BitField(field.isSigned(), field.bits(), field.offset() & 7), step.number(), step.overflow())));
-      if (!result.value().equals(bytes)) {
-        string.write((int) first, result.value());
-        hasChanged = true;
+      for (int i = 0; i < size; i++) {
+        if (result.value().at(i) != old[i]) {
+          change.put(first + i, result.value().slice(i, i + 1));
+        }
       }
       numbers.addAll(result.numbers());
     }
-    return new Fields(numbers, hasChanged);
+    return numbers;
   }
 
   void change(Bytes key, Optional<Root> old, Bytes value, String event) {

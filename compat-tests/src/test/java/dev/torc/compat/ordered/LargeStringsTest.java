@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -55,6 +56,35 @@ class LargeStringsTest {
     reader.call("KV.SET", key, "both", "CONTEXT", found.get(3));
     assertThat((List<?>) ((List<?>) writer.call("KV.GET", key)).get(5)).hasSize(1);
     assertThat(writer.call("GET", key)).isEqualTo("both");
+  }
+
+  /** With their zeros, the four would exceed a batch. */
+  @Test
+  void aTransactionSetsFarBitsOfFourBitmapsAndEachLevelReadsTheirZeros() {
+    var days = IntStream.range(0, 4).mapToObj(day -> other + day).toList();
+    writer.call("MULTI");
+    days.forEach(day -> writer.call("SETBIT", day, 70_000_001, 1));
+    days.forEach(day -> writer.call("EXPIRE", day, 60));
+    assertThat(writer.call("EXEC")).isEqualTo(List.of(0L, 0L, 0L, 0L, 1L, 1L, 1L, 1L));
+    writer.call("BITOP", "OR", other, days.getFirst(), days.getLast());
+    assertThat(reader.number("MEMORY", "USAGE", other)).isLessThan(2_000);
+    for (var level : List.of("ALL", "ONE")) {
+      reader.call("KV.LEVEL", "READ", level);
+      assertThat(reader.pipeline(List.of(List.of("BITCOUNT", other), List.of("BITPOS", other, 1),
+          List.of("GETBIT", other, 70_000_001), List.of("GETBIT", other, 9)))).containsExactly(1L, 70_000_001L, 1L, 0L);
+      assertThat(reader.call("GET", other).equals("\0".repeat(8_750_000) + "@")).as(level).isTrue();
+    }
+  }
+
+  @Test
+  void aPartOfAWholeStringIsNeverStale() {
+    for (var letter : List.of("a", "b", "c", "d")) {
+      writer.call("SET", other, letter.repeat(100_000));
+      for (var level : List.of("ALL", "ALL", "ONE", "ONE")) {
+        reader.call("KV.LEVEL", "READ", level);
+        assertThat(reader.call("GETRANGE", other, 50_000, 50_001)).isEqualTo(letter + letter);
+      }
+    }
   }
 
   @Test

@@ -59,10 +59,11 @@ class ProgramLimitsTest {
 
   @Test
   void aTransactionThatWritesAGigabyteIsRefused() {
+    client.call("SETRANGE", key, 10_000_000, "x");
     client.call("MULTI");
-    client.pipeline(IntStream.range(0, 100).mapToObj(i -> List.of("SETRANGE", key + i, 10_000_000, "x")).toList());
+    client.pipeline(IntStream.range(0, 100).mapToObj(i -> List.of("BITOP", "NOT", key + i, key)).toList());
     assertRefused(client.attempt("EXEC"));
-    assertThat(client.call("KEYS", key + "*")).isEqualTo(List.of());
+    assertThat(client.call("KEYS", key + "*")).isEqualTo(List.of(key));
   }
 
   private static void assertRefused(Object reply) {

@@ -65,7 +65,7 @@ final class Model implements AutoCloseable {
   }
 
   List<String> names() {
-    var names = Stream.concat(RepeatableWrites.KEYS.stream(), Stream.of("e-many", "l-many")).toList();
+    var names = Stream.concat(RepeatableWrites.KEYS.stream(), Stream.of("e-many", "l-many", "s-sparse")).toList();
     return prefixes.stream().flatMap(prefix -> names.stream().map(name -> prefix + name)).toList();
   }
 
@@ -97,6 +97,9 @@ final class Model implements AutoCloseable {
     var many = IntStream.range(0, MANY).mapToObj(i -> " m" + i).collect(Collectors.joining());
     program.addAll(lines("SADD K" + many + "; " + oneOf(List.of("DEL K", "PEXPIRE K 1")), oneOf(usable) + "e-many"));
     program.addAll(lines("RPUSH K" + many + "; " + oneOf(List.of("DEL K", "LTRIM K 0 1")), oneOf(usable) + "l-many"));
+    // A segment of zeros is not stored, also one that had a bit before.
+    program.addAll(lines("SETBIT K 400001 1; SETBIT K %d 1; SETBIT K %d 0".formatted(
+        1 + 8_192 * (rounds % 4), 1 + 8_192 * ((rounds + 3) % 4)), prefixes.getFirst() + "s-sparse"));
     return program;
   }
 

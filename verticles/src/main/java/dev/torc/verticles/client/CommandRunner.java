@@ -1,5 +1,6 @@
 package dev.torc.verticles.client;
 
+import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.KeyspaceCommands;
@@ -92,6 +93,7 @@ public final class CommandRunner implements CommandHandler {
     this.invalidations = node.notifications().invalidations();
     var requests = node.requests(shell);
     this.keys = new KeyCommands(requests, node.clients().blocked(), admission, node.commandLimits(),
+        new ValueBlocks(ValueBlocks.shareOf(node.commandLimits().maxReadBytes(), config.loops().eventLoops())),
         config.cluster().crossSlot());
     this.view = node::view;
     this.waits = new WaitCommands(shell, requests.requirements(), config.engine().fsync() == WriteSync.ALWAYS);

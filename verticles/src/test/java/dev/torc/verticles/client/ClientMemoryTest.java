@@ -177,7 +177,7 @@ class ClientMemoryTest extends SharedNode {
     assertThat(client.ask("EVAL local\tt={1}for\ti=1,30\tdo\tt={t,t}end\treturn\tt 0"))
         .startsWith("-ERR the reply of the script needs more than");
     // A script may write more. ProgramLimitsTest has its limit.
-    var writes = IntStream.rangeClosed(1, 9).mapToObj(i -> "SETRANGE {a}" + i + " 1000000 x")
+    var writes = IntStream.rangeClosed(1, 9).mapToObj(i -> "COPY large0 {a}" + i)
         .collect(Collectors.joining(",", "MULTI,", ",EXEC"));
     assertThat(client.askAll(writes.split(",")).getLast())
         .contains(NEEDS_MORE, "nothing was written");

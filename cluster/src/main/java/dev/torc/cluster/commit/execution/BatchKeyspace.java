@@ -195,6 +195,11 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   @Override
+  public ValueBlocks blocks() {
+    return reads.blocks();
+  }
+
+  @Override
   public boolean hasGuessed() {
     return reads.hasGuessed();
   }

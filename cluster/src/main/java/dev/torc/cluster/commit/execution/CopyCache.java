@@ -24,7 +24,18 @@ public final class CopyCache {
   private final SequencedMap<Key, Sized> copies = new LinkedHashMap<>(16, 0.75f, true);
   private final List<Change> growing = new ArrayList<>();
   private long bytes;
+  private ValueBlocks blocks = new ValueBlocks(MOST_BYTES);
   private List<Change> noted = new ArrayList<>();
+
+  /** Called before the first round. */
+  public void limitBlocks(long maxBytes) {
+    blocks = new ValueBlocks(maxBytes);
+  }
+
+  /** Of any keys, also those of the own store. */
+  ValueBlocks blocks() {
+    return blocks;
+  }
 
   /** A batch with these keys is committed. */
   public void onCommitted(List<KeyResult> keys) {

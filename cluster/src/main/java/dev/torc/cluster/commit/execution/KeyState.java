@@ -149,6 +149,8 @@ final class KeyState {
 
     /** Reads a value that an outline of the copy omits. */
     Bytes read(KeyCopy copy, Bytes id, Sibling omitted);
+
+    ValueBlocks blocks();
   }
 
   /** A value that is read only if a command asks for its bytes. It is not kept. */
@@ -161,6 +163,11 @@ final class KeyState {
     @Override
     public Bytes bytes() {
       return state.log.read(state.copy, id, omitted);
+    }
+
+    @Override
+    public Bytes slice(int from, int to) {
+      return state.log.blocks().slice(new ValueBlocks.Write(state.copy.key, id, omitted.dot()), this, from, to);
     }
   }
 

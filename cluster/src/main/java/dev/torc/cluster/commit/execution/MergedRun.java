@@ -51,6 +51,7 @@ public final class MergedRun {
   private final long nowMillis;
   private final long nameSalt;
   private final int format;
+  private final ValueBlocks blocks;
   private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
   private final List<Need> needs = new ArrayList<>();
   private BatchKeyspace keyspace;
@@ -64,8 +65,9 @@ public final class MergedRun {
    * @param nameSalt a random number, which tells the items of concurrent pushes apart
    * @param format of the cluster
    */
-  public MergedRun(long nowMillis, long nameSalt, int format) {
+  public MergedRun(long nowMillis, long nameSalt, int format, ValueBlocks blocks) {
     this.format = format;
+    this.blocks = blocks;
     this.nowMillis = nowMillis;
     this.nameSalt = nameSalt;
   }
@@ -168,6 +170,11 @@ public final class MergedRun {
       needs.clear();
       needs.add(new Need.Look(key, Selected.NONE, 0));
       return new Unavailable();
+    }
+
+    @Override
+    public ValueBlocks blocks() {
+      return blocks;
     }
 
     @Override

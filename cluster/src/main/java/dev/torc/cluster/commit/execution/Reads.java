@@ -29,6 +29,8 @@ interface Reads {
    */
   Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes);
 
+  ValueBlocks blocks();
+
   /** The key has another state than its copy. Returns the exception that ends the run. */
   Unavailable onTorn(Key key);
 

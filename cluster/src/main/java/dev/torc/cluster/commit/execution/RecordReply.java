@@ -66,7 +66,7 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
     }
     try {
       return SegmentedValues.joined(record,
-          Optional.of(OpenString.join(keyspace, new KeyName(key.database(), key.bytes()))));
+          Optional.of(OpenString.list(keyspace, new KeyName(key.database(), key.bytes())).whole()));
     } catch (CommandError torn) {
       // This replica is behind, so the votes refuse the run.
       return record;

@@ -343,6 +343,11 @@ public final class Round<J> {
     }
 
     @Override
+    public ValueBlocks blocks() {
+      return cache.blocks();
+    }
+
+    @Override
     public boolean hasGuessed() {
       return isTainted(done.size());
     }

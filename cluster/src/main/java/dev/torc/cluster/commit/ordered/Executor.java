@@ -7,6 +7,7 @@ import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Lane;
 import dev.torc.cluster.commit.execution.PieceWriter;
 import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -119,6 +120,7 @@ public final class Executor {
     number = remainder;
     count = executors;
     mostFetchedBytes = fetchedBytes;
+    cache.limitBlocks(ValueBlocks.shareOf(fetchedBytes, executors));
   }
 
   /** @param millis the time of a request that runs a long script or waits for one */

@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.Entrance;
 import dev.torc.cluster.path.KeyCommands;
@@ -83,7 +84,8 @@ public final class SimConnection implements Caller {
     this.ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring,
         cluster.config().reaping().graceMillis(),
         waiters);
-    this.keys = new KeyCommands(ofKeys, waiters, node.admissionOf(line), SimPrograms.LIMITS, true);
+    this.keys = new KeyCommands(ofKeys, waiters, node.admissionOf(line), SimPrograms.LIMITS,
+        new ValueBlocks(1 << 20), true);
     this.entrance = new Entrance(node.admissionOf(line), () -> {});
     this.kv = new KvCommands(ofKeys);
     this.terms = ConnectionTerms.fresh(line).withIdentity(Identity.first(UserTable.OPEN));

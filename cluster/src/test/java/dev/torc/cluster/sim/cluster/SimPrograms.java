@@ -82,7 +82,7 @@ public final class SimPrograms {
   private static final ProgramRunner RUNNER = runner(LIMITS);
   private static final ProgramRunner OF_SMALL_BATCHES = runner(LIMITS.withElements(3));
   private static final ProgramHost HOST = new Host(Segmentation.NEVER);
-  private static final ProgramHost WITH_SEGMENTS = new Host(new Segmentation(3, 2, Long.MAX_VALUE));
+  private static final ProgramHost WITH_SEGMENTS = new Host(new Segmentation(3, 2, Long.MAX_VALUE, false));
 
   /**
    * One run of a request.

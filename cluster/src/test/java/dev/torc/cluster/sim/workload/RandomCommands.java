@@ -54,7 +54,7 @@ public final class RandomCommands {
       RENAME $x $x; COPY $x $x REPLACE; PFADD $p $v; PFADD $p $f $v; PFCOUNT $p $p; PFMERGE $p $p; \
       APPEND $b $v; APPEND $b $f; SETRANGE $b $w $v; SETRANGE $b $u $f; SETBIT $b 7 1; SETBIT $b 47 0; GETBIT $b 23; \
       GETRANGE $b $u $w; GETRANGE $b $i -1; STRLEN $b; BITCOUNT $b; BITFIELD $b INCRBY u3 13 $u GET u12 $w; GET $b; \
-      MGET $b $b; RENAME $b $b; GETSET $b $v; \
+      MGET $b $b; RENAME $b $b; GETSET $b $v; BITFIELD $b SET u32 #$u 0; BITPOS $b 1; BITOP AND $b $b $b; \
       GEOADD $z $u $u $f; GEOSEARCH $z FROMLONLAT 3 3 BYRADIUS 250 km WITHDIST; GEORADIUS $z 2 2 300 km STORE $z"""
       .transform(all -> List.of(all.split("; ")));
   private static final Pattern PLACE = Pattern.compile("\\$(.)");

@@ -3,6 +3,7 @@ package dev.torc.verticles.client.script;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
@@ -172,7 +173,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public Segmentation segmentation() {
-      return Segmentation.USUAL;
+      return node.view().format() > Format.FOURTH ? Segmentation.USUAL : Segmentation.USUAL.storingZeros();
     }
 
     @Override
