@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.commands.keyspace.CachingKeyspace;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.MemoryKeyspace;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,5 +51,20 @@ class CachingKeyspaceTest {
       assertThat(model.ask("LINDEX l " + (2 * i + 1))).isEqualTo(Integer.toString(i));
     }
     assertThat(model.ask("LPOS l 0 RANK -1")).isEqualTo("1");
+  }
+
+  /** Each listing of a batch begins by passing the elements that the batch has removed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"LPOP l", "ZPOPMAX z", "LSET l # x", "LREM l 1 #", "ZREMRANGEBYSCORE z -inf #"})
+  void aLoopBeginsFewListings(String command) {
+    var listings = new AtomicLong();
+    var keys = new MemoryKeyspace();
+    Stream.of("RPUSH l #", "ZADD z # #").forEach(line -> new Model(keys).repeat(1_000, line));
+    new Model(new CachingKeyspace((Keyspace) Proxy.newProxyInstance(getClass().getClassLoader(),
+        new Class<?>[] {Keyspace.class}, (proxy, method, arguments) -> {
+          listings.addAndGet(method.getReturnType() == Stream.class ? 1 : 0);
+          return method.invoke(keys, arguments);
+        }))).repeat(1_000, command);
+    assertThat(listings.get()).isBetween(1L, 40L);
   }
 }

@@ -133,4 +133,24 @@ class CommandInterpreterTest {
     assertThat(small.ask(command)).startsWith("-ERR ");
     assertThat(small.ask("STRLEN k")).isEqualTo("99");
   }
+
+  @Test
+  void aCountInTheMiddleIsExact() {
+    model.repeat(5_000, "ZADD ranked # m#");
+    for (int width = 0; width < 4_000; width += 64) {
+      assertThat(model.ask("ZCOUNT ranked 777 (" + (777 + width))).isEqualTo(Integer.toString(width));
+    }
+    assertThat(Stream.of("ZRANK ranked m4990", "ZREVRANK ranked m9", "ZCOUNT ranked 10 4989", "ZCOUNT ranked 9 3")
+        .map(model::ask)).containsExactly("4990", "4990", "4980", "0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HSET k # ~, HSCAN, 2", "SADD k #~, SSCAN, 1", "ZADD k 1 #~, ZSCAN, 2"})
+  void onlyShortElementsAreScannedAtOnce(String adding, String scan, int wordsOfEach) {
+    for (int bytes : List.of(60, 70)) {
+      var own = new Model();
+      own.repeat(400, adding.replace("~", "x".repeat(bytes)));
+      assertThat(Model.words(own.execute(scan + " k 0 COUNT 10"))).hasSize(1 + wordsOfEach * (bytes < 64 ? 400 : 10));
+    }
+  }
 }
