@@ -189,7 +189,7 @@ public final class OpenCollection {
   private List<KeyElement> sorted(List<KeyElement> all) {
     return type == ValueType.SET
         ? inSetOrder(all)
-        : all.stream().sorted(Comparator.comparing(KeyElement::position)).toList();
+        : all.stream().sorted(Comparator.comparing(KeyElement::order).thenComparing(KeyElement::name)).toList();
   }
 
   public List<Bytes> names() {

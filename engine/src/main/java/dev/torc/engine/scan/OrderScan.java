@@ -21,9 +21,11 @@ import org.rocksdb.RocksDBException;
  */
 final class OrderScan {
   /** One step passes so many entries, which takes about 5 ms. */
-  static final int LOOKS = 20_000;
+  static final int LOOKS = 12_000;
   /** To read a record takes longer than to pass an entry. */
   static final int LOOKS_FOR_RECORD = 8;
+  /** A step backwards costs RocksDB more than one forwards. */
+  static final int LOOKS_BACKWARDS = 3;
   /** Positions are not made to skip or count so few elements. */
   private static final int SHORT_WALK = 256;
 
@@ -154,7 +156,7 @@ final class OrderScan {
       if (looks >= maxLooks || reader.hasFilledPage(bytes) || (range.limit() > 0 && listed.size() == range.limit())) {
         return Optional.of(range.isReversed() ? Survey.behind(cursor.order()) : cursor.order());
       }
-      looks++;
+      looks += range.isReversed() ? LOOKS_BACKWARDS : 1;
       var state = cursor.state();
       boolean mayBeListed = passed >= skipped
           && (sought.isEmpty() || IndexEntry.mayHave(cursor.entry(), sought.getAsLong()));

@@ -19,9 +19,8 @@ final class Ranks {
     }
   }
 
-  /** Only a larger segment is walked backwards, because such a step of RocksDB costs up to five times as much. */
+  /** Only a larger segment may be walked backwards. */
   private static final int LARGE_SEGMENT = 8 * Positions.SIZE;
-  private static final int LOOKS_BACKWARDS = 3;
   /** So many bytes of an order take as long as one more entry. */
   private static final int BYTES_FOR_LOOK = 256;
 
@@ -69,7 +68,7 @@ final class Ranks {
     var segment = positions.atRank(rank);
     long before = rank - segment.before();
     long behind = segment.size() - 1 - before;
-    boolean isReversed = segment.size() > LARGE_SEGMENT && behind < before / LOOKS_BACKWARDS;
+    boolean isReversed = segment.size() > LARGE_SEGMENT && behind < before / OrderScan.LOOKS_BACKWARDS;
     return new Walk(segment, isReversed).pass(segment.from(), segment.to(), isReversed ? behind : before);
   }
 
@@ -129,7 +128,7 @@ final class Ranks {
 
     private void cut(Bytes last, Bytes next) {
       positions.cut(isReversed ? next : last, isReversed ? last : next, isReversed ? size - live : live);
-      looks += (long) entries * ((isReversed ? LOOKS_BACKWARDS : 1) + last.size() / BYTES_FOR_LOOK);
+      looks += (long) entries * ((isReversed ? OrderScan.LOOKS_BACKWARDS : 1) + last.size() / BYTES_FOR_LOOK);
       size -= live;
       entries = 0;
       live = 0;

@@ -205,14 +205,14 @@ class CollectionReadsTest {
 
   @Test
   void afterARestartTheIndexIsReadOnceInShortSteps() {
-    batches.add(KEY, ValueType.SORTED_SET, 0, 25_000);
+    batches.add(KEY, ValueType.SORTED_SET, 0, 15_000);
     restart();
-    var rank = new StoreStep.Look(KEY, below(24_000));
+    var rank = new StoreStep.Look(KEY, below(14_000));
     var first = cost(() -> assertThat(Scratch.one(store, rank).content()).isInstanceOfSatisfying(
         StoreAnswer.Failed.class, failed -> assertThat(failed.cause()).isEqualTo(StoreAnswer.Cause.COUNTING)));
-    var second = cost(() -> assertThat(batches.look(KEY, rank.selected()).survey().count()).isEqualTo(24_000));
-    assertThat(first.passed()).isLessThan(21_000);
-    assertThat(first.passed() + second.passed()).isLessThan(24_400);
+    var second = cost(() -> assertThat(batches.look(KEY, rank.selected()).survey().count()).isEqualTo(14_000));
+    assertThat(first.passed()).isLessThan(13_000);
+    assertThat(first.passed() + second.passed()).isLessThan(14_400);
     assertThat(cost(() -> batches.look(KEY, below(12_345))).passed()).isLessThan(100);
   }
 
