@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -22,6 +23,8 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -66,7 +69,7 @@ class RanksTest {
         database.onFormat(format);
         write(round % 30 < 22);
         upkeep(round);
-        for (int i = 0; i < 8; i++) {
+        for (int i = 0; i < TestSize.of(4, 20); i++) {
           compare(range(), "round " + round);
         }
       }
@@ -155,10 +158,15 @@ class RanksTest {
 
   private void compare(Selected.Range range, String when) {
     var inside = (range.isReversed() ? sorted.descendingMap() : sorted).entrySet().stream()
-        .filter(it -> range.includes(it.getKey()) && !range.apart().contains(it.getValue().id()))
+        .filter(it -> range.includes(it.getKey()) && Collections.binarySearch(range.apart(), it.getValue().id()) < 0)
         .map(it -> it.getValue()).filter(it -> range.matches(it, deleted)).toList();
     var survey = survey(range);
-    assertThat(survey.listed()).as(() -> when + ": " + range)
+    var listed = new ArrayList<>(survey.listed());
+    for (var page = survey; page.next().isPresent() && listed.size() < range.limit();) {
+      page = survey(range.behind(page).page(0, range.limit() - listed.size(), range.apart()));
+      listed.addAll(page.listed());
+    }
+    assertThat(listed).as(() -> when + ": " + range)
         .isEqualTo(inside.stream().skip(range.skipped()).limit(range.limit()).toList());
     if (range.valueHash().isEmpty()) {
       assertThat(survey.count()).as(() -> when + ": " + range)

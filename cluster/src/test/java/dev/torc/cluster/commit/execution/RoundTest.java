@@ -156,6 +156,15 @@ class RoundTest {
   }
 
   @Test
+  void aReadWaitsWhileTheOwnStoreMakesItsPositions() {
+    var run = new Run(0, key -> true);
+    run.writes("ZADD k" + numbered(9, " # #"));
+    run.countingSteps = 3;
+    assertThat(run.reply("ZRANK k 7")).endsWith(":7");
+    assertThat(run.countingSteps).isZero();
+  }
+
+  @Test
   void membersAreDrawnAlsoWhileTheReplicasHaveFormatFour() {
     var run = new Run(0, key -> false);
     run.format = Format.FOURTH;
@@ -223,6 +232,8 @@ class RoundTest {
     private long nowMillis = 1_000_000;
     private boolean omitsValues;
     private int format = Format.CURRENT;
+    /** So many ranges are answered with {@code COUNTING}. */
+    private int countingSteps;
     private int runs;
     private int listed;
 
@@ -351,6 +362,10 @@ class RoundTest {
     }
 
     private StoreAnswer perform(StoreStep step) {
+      if (countingSteps > 0 && step instanceof StoreStep.Look look && look.selected() instanceof Selected.Range) {
+        countingSteps--;
+        return new StoreAnswer.Failed(StoreAnswer.Cause.COUNTING, "the positions are being made");
+      }
       var answer = store.perform(List.of(step), now()).getFirst();
       return omitsValues ? TinyOutlines.of(step, answer) : answer;
     }
