@@ -5,7 +5,7 @@ package dev.torc.cluster.version;
  *
  * @param rank decides which sibling of a key is the latest. A plain write has the HLC of its dot, and a value of a
  *   batch inherits the rank of the value that it replaces. For a field of a hash it is the place in the order of
- *   creation
+ *   creation. For another element it is the time of the last {@link Purge} that has spared it
  */
 public record Sibling(Dot dot, Content content, long rank) {
   public Sibling(Dot dot, Content content) {
@@ -30,7 +30,7 @@ public record Sibling(Dot dot, Content content, long rank) {
    * @param deleted as the key's record says it
    */
   public boolean isSeen(VersionVector deleted, long wallMillis) {
-    return content.isLive(wallMillis) && !deleted.covers(dot) && !content.isHidden(deleted);
+    return content.isLive(wallMillis) && !Purge.hasDeleted(deleted, this) && !content.isHidden(deleted);
   }
 
   /** The dot comes first, because it nearly always decides. The compiler's own method begins with the content. */

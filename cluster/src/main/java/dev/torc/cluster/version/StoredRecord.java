@@ -578,7 +578,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
    * alike.
    */
   public boolean isDroppedBy(StoredRecord root) {
-    return hasValue() && root.deletedForGood().covers(version);
+    return hasValue() && Purge.hasDeleted(root.deletedForGood(), version);
   }
 
   /** Whether a sibling is no tombstone. It may have expired. */
@@ -635,14 +635,16 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   /**
    * Both replicas have the write. If one of them has replaced the expired value with a tombstone, both get the
-   * tombstone.
+   * tombstone. If a {@link Purge} has spared the value at one of them, both get its rank.
    */
-  private static Sibling sameWrite(Sibling mine, Sibling theirs) {
+  private static Sibling sameWrite(Sibling one, Sibling other) {
+    var mine = other.rank() > one.rank() ? other : one;
+    var theirs = other.rank() > one.rank() ? one : other;
     if (mine.content().collection() != CollectionState.NOTHING && theirs.content().isTombstone()
         && mine.content().isTombstone()) {
       return mine.with(mine.content().join(theirs.content()));
     }
-    return theirs.content().isTombstone() ? theirs : mine;
+    return theirs.content().isTombstone() ? mine.with(theirs.content()) : mine;
   }
 
   private static void addUncovered(Sibling sibling, VersionVector seen, List<Sibling> into) {

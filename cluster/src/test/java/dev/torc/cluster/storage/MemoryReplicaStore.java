@@ -18,6 +18,7 @@ import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
@@ -434,7 +435,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
 
   private StoreAnswer fetched(StoreStep.FetchPage fetch) {
     var deleted = held(fetch.key()).deleted(0);
-    var found = page(fetch.key(), fetch.page(), it -> !deleted.covers(it.record().version()));
+    var found = page(fetch.key(), fetch.page(), it -> !Purge.hasDeleted(deleted, it.record().version()));
     return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this,
         fetch.answer(held(fetch.key()), found.record().elements(), found.lastPlace()));
   }

@@ -5,6 +5,7 @@ import dev.torc.protocol.command.option.Glob;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -159,6 +160,13 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public boolean purge(KeyName key, Stream<KeyElement> kept, long maxBytes) {
+    boolean isPurged = inner.purge(key, kept, maxBytes);
+    known.remove(key);
+    return isPurged;
+  }
+
+  @Override
   public void flush(int database) {
     known.clear();
     inner.flush(database);
@@ -210,6 +218,11 @@ public final class CachingKeyspace implements Keyspace {
   @Override
   public long writtenRecords() {
     return inner.writtenRecords();
+  }
+
+  @Override
+  public OptionalInt purgeable(KeyName key) {
+    return inner.purgeable(key);
   }
 
   @Override

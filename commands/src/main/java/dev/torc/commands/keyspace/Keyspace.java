@@ -5,6 +5,7 @@ import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.command.option.Glob;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -129,6 +130,24 @@ public interface Keyspace {
   void putElement(KeyName key, KeyElement element);
 
   void removeElement(KeyName key, Bytes name);
+
+  /**
+   * How many stored elements of a list, a set or a sorted set the requests have removed one by one. Empty if the
+   * keyspace cannot {@link #purge} the key.
+   */
+  default OptionalInt purgeable(KeyName key) {
+    return OptionalInt.empty();
+  }
+
+  /**
+   * Removes all elements of a {@link #purgeable} key but these. The cost depends only on the elements that stay.
+   *
+   * @param maxBytes that it may write for them
+   * @return false if nothing was removed
+   */
+  default boolean purge(KeyName key, Stream<KeyElement> kept, long maxBytes) {
+    return false;
+  }
 
   /** @param count about how many elements to return */
   Page<KeyElement> elements(KeyName key, long cursor, int count);

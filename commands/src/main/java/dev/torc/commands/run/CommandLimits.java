@@ -4,9 +4,15 @@ package dev.torc.commands.run;
  * @param maxValueBytes the greatest size to which a command may extend a string
  * @param maxReadBytes the memory for all that one command reads or makes
  * @param maxElements how many elements a command may copy, store or trim
+ * @param minPurged a request removes fewer elements of a key one by one, however few stay
  */
-public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements) {
+public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements, int minPurged) {
+  private static final int MIN_PURGED = 1_000;
   private static final long PART_BYTES = 16 << 20;
+
+  public CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements) {
+    this(maxValueBytes, maxReadBytes, maxElements, MIN_PURGED);
+  }
 
   public CommandLimits(int maxValueBytes, long maxReadBytes) {
     this(maxValueBytes, maxReadBytes, Integer.MAX_VALUE);
@@ -19,12 +25,12 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
 
   /** The same with at most so many elements. */
   public CommandLimits withElements(int most) {
-    return new CommandLimits(maxValueBytes, maxReadBytes, Math.min(most, maxElements));
+    return new CommandLimits(maxValueBytes, maxReadBytes, Math.min(most, maxElements), minPurged);
   }
 
   /** The same with at most so much memory. */
   public CommandLimits within(long mostBytes) {
-    return mostBytes >= maxReadBytes ? this : new CommandLimits(maxValueBytes, mostBytes, maxElements);
+    return mostBytes >= maxReadBytes ? this : new CommandLimits(maxValueBytes, mostBytes, maxElements, minPurged);
   }
 
   /** For a command that needs more memory. */

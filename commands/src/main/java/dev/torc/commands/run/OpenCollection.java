@@ -16,8 +16,10 @@ import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +39,10 @@ public final class OpenCollection {
   private static final int FEW = 16;
   /** If so many rounds of draws have not found enough elements, all are read. */
   private static final int MAX_DRAW_ROUNDS = 32;
+  /** A purge writes the elements that stay. So it needs so many removed ones for each of them, and for their bytes. */
+  private static final int PURGED_FOR_KEPT = 2;
+  private static final long KEPT_BYTES_FOR_PURGED = 512;
+  private static final long MAX_KEPT_BYTES = 24 << 20;
 
   private final CommandRun run;
   private final Keyspace keyspace;
@@ -108,10 +114,15 @@ public final class OpenCollection {
     return removed;
   }
 
+  /** Removes an element that the command has just read. */
+  public void removeFound(Bytes name) {
+    keyspace.removeElement(key, name);
+  }
+
   /** As {@link #removeAll}, for elements that the command has just read. */
   public int removeFound(List<KeyElement> elements, String event) {
     for (var element : elements) {
-      keyspace.removeElement(key, element.name());
+      removeFound(element.name());
     }
     if (!elements.isEmpty()) {
       onChanged(event);
@@ -159,13 +170,39 @@ public final class OpenCollection {
     run.emit(type, event, key);
   }
 
-  /** Sends the event, and deletes the key if it has no elements. */
+  /**
+   * Removes all elements but some, if that costs less than their removal one by one. Returns whether it has.
+   *
+   * @param removed how many elements go
+   */
+  public boolean purge(int removed, Supplier<Stream<KeyElement>> kept) {
+    var earlier = keyspace.purgeable(key);
+    long all = (long) removed + earlier.orElse(0);
+    if (earlier.isEmpty() || all < run.limits().minPurged() || all < (long) PURGED_FOR_KEPT * (count() - removed)) {
+      return false;
+    }
+    long room = Math.min(MAX_KEPT_BYTES, run.limits().maxReadBytes() / 2) - keyspace.writtenBytes();
+    return keyspace.purge(key, kept.get(), Math.min(KEPT_BYTES_FOR_PURGED * all, room));
+  }
+
+  /** The elements of a list, a set or a sorted set. They are read while the stream is used, and do not count. */
+  private Stream<KeyElement> uncounted() {
+    return type != ValueType.SET
+        ? fromEnd(false, 0)
+        : Stream.iterate(keyspace.elements(key, 0, PAGE), Objects::nonNull,
+            page -> page.next() == 0 ? null : keyspace.elements(key, page.next(), PAGE))
+            .flatMap(page -> page.items().stream());
+  }
+
+  /** Sends the event, and deletes the key if it has no elements. If most of them are removed, it purges the key. */
   public void onChanged(String event) {
     emit(event);
     if (count() == 0) {
       keyspace.remove(key);
       exists = false;
       run.emit("del", key);
+    } else {
+      purge(0, this::uncounted);
     }
   }
 

@@ -141,6 +141,11 @@ public record Lists(CommandRun run) {
       run.delete(run.key(trim.key()));
       return RespValue.OK;
     }
+    if (list.purge(count - kept.to(count) + kept.from(count),
+        () -> list.fromNearerEnd(kept.from(count), kept.to(count)))) {
+      list.onChanged("ltrim");
+      return RespValue.OK;
+    }
     int left = Math.min(kept.from(count), run.limits().maxElements());
     int right = Math.min(count - kept.to(count), run.limits().maxElements() - left);
     if (count - left - right > kept.to(count) - kept.from(count)) {
@@ -148,7 +153,7 @@ public record Lists(CommandRun run) {
           kept.stop() + (kept.stop() < 0 ? right : -left)))));
     }
     Stream.concat(list.fromEnd(false, 0).limit(left), list.fromEnd(true, 0).limit(right))
-        .map(item -> run.counted(item.name())).toList().forEach(list::remove);
+        .map(item -> run.counted(item.name())).toList().forEach(list::removeFound);
     list.onChanged("ltrim");
     return RespValue.OK;
   }

@@ -13,6 +13,7 @@ import dev.torc.protocol.collection.StoredScore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds the members of a sorted set by rank, score or name. It seeks to the beginning of the range. */
@@ -47,42 +48,62 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     return members.limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count());
   }
 
-  /** The members that a command removes now. If the range has more, they are left as a {@link Rest}. */
-  List<KeyElement> firstPart(MemberRange range) {
+  /** Returns how many members it has removed. If one batch does not take all, the others are left as a {@link Rest}. */
+  int remove(MemberRange range, String event) {
     int most = run.limits().maxElements();
-    if (range instanceof MemberRange.ByIndex(var ranks)) {
-      int from = ranks.from(set.count());
-      int to = ranks.to(set.count());
-      var members = part(set.fromNearerEnd(from, from + Math.min(most, to - from))).members;
-      int taken = members.size();
-      if (taken < to - from) {
-        run.leave(new Rest(taken, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? taken : 0),
-            ranks.stop() - (ranks.stop() < 0 ? 0 : taken)))));
-      }
-      return members;
-    }
-    var part = part(within(new Selection(range, false, 0, most)));
-    if (part.members.size() == most || part.isCut) {
-      run.leave(new Rest(part.members.size(), Optional.empty()));
-    }
-    return part.members;
-  }
-
-  private record Part(List<KeyElement> members, boolean isCut) {}
-
-  /** The first members, up to the bytes of one part. There is at least one, if there are any. */
-  private Part part(Stream<KeyElement> members) {
     var part = new ArrayList<KeyElement>();
     long bytes = 0;
-    for (var each = members.iterator(); each.hasNext();) {
+    for (var each = members(range, most).iterator(); each.hasNext() && bytes <= run.limits().maxPartBytes();) {
       var member = each.next();
       bytes += member.name().size();
-      if (bytes > run.limits().maxPartBytes() && !part.isEmpty()) {
-        return new Part(part, true);
+      if (bytes <= run.limits().maxPartBytes() || part.isEmpty()) {
+        part.add(run.counted(member));
       }
-      part.add(run.counted(member));
+      // A short range is not counted first.
+      int purged = part.size() == run.limits().minPurged() ? purge(range) : 0;
+      if (purged > 0) {
+        set.onChanged(event);
+        return purged;
+      }
     }
-    return new Part(part, false);
+    leaveRest(range, part.size(), part.size() == most || bytes > run.limits().maxPartBytes());
+    return set.removeFound(part, event);
+  }
+
+  private Stream<KeyElement> members(MemberRange range, int most) {
+    if (range instanceof MemberRange.ByIndex(var ranks)) {
+      int from = ranks.from(set.count());
+      return set.fromNearerEnd(from, from + Math.min(most, ranks.to(set.count()) - from));
+    }
+    return within(new Selection(range, false, 0, most));
+  }
+
+  /** Returns how many members it has removed: all of the range, or none. */
+  private int purge(MemberRange range) {
+    if (range instanceof MemberRange.ByIndex(var ranks)) {
+      int count = set.count();
+      int from = ranks.from(count);
+      int to = ranks.to(count);
+      return purge(to - from, () -> set.fromNearerEnd(0, from), () -> set.fromNearerEnd(to, count));
+    }
+    return span(range).map(span -> purge(set.countBetween(span.from, span.to),
+        () -> set.between(SortPosition.FIRST, span.from, false, 0),
+        () -> set.between(span.to, SortPosition.END, false, 0))).orElse(0);
+  }
+
+  private int purge(int removed, Supplier<Stream<KeyElement>> before, Supplier<Stream<KeyElement>> behind) {
+    return set.purge(removed, () -> Stream.concat(before.get(), behind.get())) ? removed : 0;
+  }
+
+  private void leaveRest(MemberRange range, int taken, boolean isFull) {
+    if (!(range instanceof MemberRange.ByIndex(var ranks))) {
+      if (isFull) {
+        run.leave(new Rest(taken, Optional.empty()));
+      }
+    } else if (taken < ranks.to(set.count()) - ranks.from(set.count())) {
+      run.leave(new Rest(taken, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? taken : 0),
+          ranks.stop() - (ranks.stop() < 0 ? 0 : taken)))));
+    }
   }
 
   int count(MemberRange range) {

@@ -170,9 +170,7 @@ public record SortedSets(CommandRun run) {
   }
 
   private RespValue removeRange(SortedSetCommand.RemRange rem) {
-    var set = open(rem.key());
-    var members = new ScoreRanges(run, set).firstPart(rem.range());
-    return RespValue.integer(set.removeFound(members, switch (rem.range()) {
+    return RespValue.integer(new ScoreRanges(run, open(rem.key())).remove(rem.range(), switch (rem.range()) {
       case MemberRange.ByIndex ranks -> "zremrangebyrank";
       case MemberRange.ByScore scores -> "zremrangebyscore";
       case MemberRange.ByLex names -> "zremrangebylex";

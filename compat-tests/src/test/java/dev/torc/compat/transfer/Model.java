@@ -100,6 +100,9 @@ final class Model implements AutoCloseable {
     // A segment of zeros is not stored, also one that had a bit before.
     program.addAll(lines("SETBIT K 400001 1; SETBIT K %d 1; SETBIT K %d 0".formatted(
         1 + 8_192 * (rounds % 4), 1 + 8_192 * ((rounds + 3) % 4)), prefixes.getFirst() + "s-sparse"));
+    // The range is large enough for a purge. The next program may add its members again.
+    program.addAll(lines("ZADD K" + many.replace(" m", " 1 m") + "; ZREMRANGEBYRANK K 1 -" + (2 + random.nextInt(9)),
+        oneOf(usable) + "z-many"));
     return program;
   }
 

@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.record.RecordCodec;
@@ -304,7 +305,7 @@ final class CollectionCount {
    * further element, or all of them.
    */
   boolean canFollow(VersionVector now) {
-    return now.equals(deleted) || records == 0 || now.covers(seen) && now.covers(deleted);
+    return now.equals(deleted) || records == 0 || Purge.hasDeleted(now, seen) && now.covers(deleted);
   }
 
   /** Whether {@link TrimmedEntries} can bring the count to these deletions. */

@@ -11,6 +11,7 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
@@ -154,7 +155,7 @@ final class CollectionReads {
     }
     var deleted = root.deleted(0);
     var page = new ElementPage(fetch.key(), fetch.page(), reader);
-    int lastPlace = page.walk(element -> !deleted.covers(element.record().version()));
+    int lastPlace = page.walk(element -> !Purge.hasDeleted(deleted, element.record().version()));
     var found = page.found();
     if (fetch.page().fromPlace() == 0 && lastPlace == Key.LAST_PLACE) {
       cache.putElements(fetch.key(), fetch.page().type(), deleted, found);

@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Publication;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -45,7 +46,7 @@ final class IndexEntry {
 
   /** @param format of the cluster */
   static byte[] of(ValueType type, StoredRecord record, int format) {
-    if (record.siblings().size() != 1) {
+    if (record.siblings().size() != 1 || Purge.isSpared(record.siblings().getFirst())) {
       return ASK_RECORD;
     }
     var only = record.siblings().getFirst();
@@ -95,7 +96,7 @@ final class IndexEntry {
       return OrderCursor.State.UNKNOWN;
     }
     var dot = readDot(entry);
-    return deleted.covers(dot) || (isPublished(entry) && !Publication.of(dot).isShown(deleted))
+    return Purge.hasDeleted(deleted, dot) || (isPublished(entry) && !Publication.of(dot).isShown(deleted))
         ? OrderCursor.State.DEAD
         : OrderCursor.State.LIVE;
   }

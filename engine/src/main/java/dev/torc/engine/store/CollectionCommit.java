@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.CollectionState;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.scan.CollectionCounts;
@@ -71,7 +72,7 @@ final class CollectionCommit {
         stamped = root;
       }
       counts.onElement(root.id, deleted, element.id, element.before, element.now, tables, batch);
-      if (counts.isStored() && deleted.covers(element.now.version()) && element.now.isDroppedBy(root.now)) {
+      if (counts.isStored() && Purge.hasDeleted(deleted, element.now.version()) && element.now.isDroppedBy(root.now)) {
         Visit.ofAll(root.id, element.id).planSoon(expiry, context.now());
       }
     }

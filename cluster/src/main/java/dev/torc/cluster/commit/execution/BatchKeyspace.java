@@ -32,6 +32,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -360,6 +361,20 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     var state = state(key);
     var id = Element.id(state.type(), name);
     state.write(id, () -> copied(state, id), Optional.empty());
+  }
+
+  @Override
+  public OptionalInt purgeable(KeyName key) {
+    var state = state(key);
+    return reads.format() > Format.FOURTH && state.mayPurge()
+        ? OptionalInt.of(state.layer().removed)
+        : OptionalInt.empty();
+  }
+
+  @Override
+  public boolean purge(KeyName key, Stream<KeyElement> kept, long maxBytes) {
+    var state = state(key);
+    return state.purge(kept.iterator(), id -> copied(state, id), maxBytes);
   }
 
   @Override

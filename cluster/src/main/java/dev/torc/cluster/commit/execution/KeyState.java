@@ -10,6 +10,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -23,12 +24,14 @@ import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -54,11 +57,15 @@ final class KeyState {
     }
 
     private boolean needsTombstone(VersionVector dropped) {
-      return now.isEmpty() && old.isPresent() && !dropped.covers(before.version());
+      return removes() && !Purge.hasDeleted(dropped, before.version());
+    }
+
+    private boolean removes() {
+      return now.isEmpty() && old.isPresent();
     }
   }
 
-  /** The written elements of one life of a collection. A deletion of the key begins another layer. */
+  /** The written elements of one life of a collection. A deletion or a purge begins another layer. */
   static final class Layer {
     final NavigableMap<Bytes, Change> changes = new TreeMap<>();
 
@@ -71,6 +78,8 @@ final class KeyState {
     private WrittenOrders byRank;
     /** Of a stream: the copy's entries before this position are trimmed. */
     SortPosition floor = SortPosition.FIRST;
+    /** How many elements of the copy are removed. */
+    int removed;
 
     private final boolean isOrdered;
     /** A rollback drops a layer that began after its savepoint. So no write to it needs an {@link Undo} until then. */
@@ -106,6 +115,7 @@ final class KeyState {
       if (byRank != null) {
         byRank.set(id, before, change);
       }
+      removed += (change != null && change.removes() ? 1 : 0) - (before != null && before.removes() ? 1 : 0);
       if (isOrdered && before != null) {
         before.now.ifPresent(element -> added.remove(element.position()));
         before.old.ifPresent(hidden::remove);
@@ -174,12 +184,18 @@ final class KeyState {
   final KeyCopy copy;
   private final Log log;
   private final long nowMillis;
+  /** Above all dots of the copy, and not above those of the writes. */
+  private final long firstHlc;
   private long lastHlc;
   private Head head;
   private int headEpoch = -1;
   /** The part of the head's bytes that a savepoint keeps. */
   private long savedBytes;
   private boolean survives;
+  /** Whether a purge has found that it is not possible. */
+  private boolean isUnpurgeable;
+  /** What each write of an element supersedes. */
+  private VersionVector superseded;
 
   /** The elements that a publication writes; null without one. */
   private List<Element> published;
@@ -193,6 +209,10 @@ final class KeyState {
     this.log = log;
     this.nowMillis = nowMillis;
     this.lastHlc = Math.max(leastHlc, Math.max(copy.root.written().greatestHlc(), copy.deleted.greatestHlc()));
+    this.firstHlc = lastHlc + 1;
+    this.superseded = copy.type == ValueType.STRING
+        ? VersionVector.EMPTY
+        : Purge.superseded(copy.root.shown().orElseThrow().content().collection());
     var layer = copy.type == ValueType.STRING ? null : new Layer(copy.type, -1);
     this.head = new Head(copy.root, copy.deleted, copy.summary(), 0, false, layer, layer, 0);
   }
@@ -385,7 +405,7 @@ final class KeyState {
         ? earlier.before
         : isCleared() ? StoredRecord.EMPTY : Outlines.of(before.get(), Outlines.SMALL_BYTES);
     var dot = new Dot(actor, tick());
-    var record = new StoredRecord(base.seenVersion(copy.deleted).with(dot), List.of(sibling(dot, now)));
+    var record = new StoredRecord(base.seenVersion(copy.deleted).merge(superseded).with(dot), List.of(sibling(dot, now)));
     var change = new Change(base, earlier != null ? earlier.old : view(id, base).map(KeyElement::position), record, now,
         log.epoch());
     layer.set(id, change);
@@ -424,6 +444,80 @@ final class KeyState {
         content.collection().deleting(VersionVector.of(appended))), dot);
     var summary = new Summary(head.summary.count() - count, 0, Summary.NO_EXPIRY);
     change(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
+  }
+
+  /** Fields have ranks of their own, so they cannot be spared. A plain write cannot be part of a purge. */
+  boolean mayPurge() {
+    return !isUnpurgeable && !isCleared() && copy.origin != KeyCopy.Origin.MERGED
+        && (copy.type == ValueType.LIST || copy.type == ValueType.SET || copy.type == ValueType.SORTED_SET);
+  }
+
+  /**
+   * Removes all elements but these by a {@link Purge}, and returns whether it has. That is not possible if the key has a
+   * plain write: only a listing of all elements would show which of them need tombstones.
+   *
+   * @param copied the record of an element in the copy
+   */
+  boolean purge(Iterator<KeyElement> kept, Function<Bytes, StoredRecord> copied, long maxBytes) {
+    var content = collection();
+    var state = Purge.of(content.collection(), firstHlc);
+    var staying = Purge.hasDeleted(state.deleted(), copy.root.written())
+        ? staying(kept, copied, state.deleted(), head.bytes + maxBytes)
+        : null;
+    if (staying == null) {
+      isUnpurgeable = true;
+      return false;
+    }
+    superseded = Purge.superseded(state);
+    var layer = new Layer(copy.type, log.epoch());
+    var summary = Summary.NONE;
+    long bytes = 0;
+    for (var element : staying) {
+      var change = spared(element, head.layer.changes.get(element.id));
+      layer.set(element.id, change);
+      summary = summary.changing(element.id, StoredRecord.EMPTY, change.record, state.deleted());
+      bytes += change.bytes(element.id);
+    }
+    var dot = new Dot(Dot.BATCHES, tick());
+    var record = renewed(new Content(false, Bytes.EMPTY, content.expiresAtMillis(), state), dot);
+    log.onWritten(0, Math.max(0, staying.size() - head.layer.changes.size()));
+    change(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
+    log.onSaved(savedBytes);
+    savedBytes = 0;
+    return true;
+  }
+
+  /** @param before its record in the copy */
+  private record Staying(Bytes id, KeyElement element, StoredRecord before) {}
+
+  /** It reads no large value. Null if the elements have too many bytes, or if one has a plain write. */
+  private List<Staying> staying(Iterator<KeyElement> kept, Function<Bytes, StoredRecord> copied, VersionVector deleted,
+      long maxBytes) {
+    var staying = new ArrayList<Staying>();
+    for (long bytes = 0; kept.hasNext();) {
+      var element = kept.next();
+      var id = Element.id(copy.type, element.name());
+      var written = head.layer.changes.get(id);
+      var before = written != null ? written.before : copied.apply(id);
+      bytes += KeyCopy.EACH_BYTES + id.size() + element.payload().size();
+      if (bytes > maxBytes || !Purge.hasDeleted(deleted, before.seenVersion(copy.deleted))) {
+        return null;
+      }
+      staying.add(new Staying(id, element, before));
+    }
+    return staying;
+  }
+
+  /** @param written null if the element is as in the copy. Otherwise its dot is above the purge */
+  private Change spared(Staying staying, Change written) {
+    if (written != null) {
+      return new Change(written.before, Optional.empty(), written.record, written.now, log.epoch());
+    }
+    var value = new Element(staying.id, staying.before).live(copy.deleted, 0).orElseThrow();
+    var whole = value.with(value.content().with(payload(staying.id, value).bytes()));
+    var record = Purge.sparing(whole, staying.before.seenVersion(copy.deleted), firstHlc);
+    return new Change(Outlines.of(staying.before, Outlines.SMALL_BYTES), Optional.empty(), record,
+        view(staying.id, record), log.epoch());
   }
 
   /** @param replaced the element's change in the present layer before a write; null if it had none */
@@ -474,9 +568,9 @@ final class KeyState {
     boolean deletesCopy = hasFew && !isCleared() && hasRemovedAll();
     record = deletesCopy ? deletingCopy(record) : record;
     var ofCopy = isCleared() || deletesCopy ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT;
-    return new KeyResult(copy,
-        record.withElements(
-            elements(hasFew && ofCopy == KeyResult.Elements.DELETED ? record.deletedForGood() : VersionVector.EMPTY)),
+    boolean drops = ofCopy == KeyResult.Elements.DELETED
+        && (hasFew || head.first == null || head.first.removed > Summary.FEW);
+    return new KeyResult(copy, record.withElements(elements(drops ? record.deletedForGood() : VersionVector.EMPTY)),
         head.summary, isTrimmed() ? KeyResult.Elements.UNKNOWN : ofCopy);
   }
 
@@ -523,9 +617,9 @@ final class KeyState {
   }
 
   /**
-   * The copy's elements that were removed before the key get tombstones too, which frees their space at once.
+   * A few elements of a large copy that were removed before the key get tombstones too, which frees their space at once.
    *
-   * @param dropped what the stores drop in the same commit. That needs no tombstone, and so no reaping
+   * @param dropped what the stores drop by themselves. That needs no tombstone, and so no reaping
    */
   private List<Element> elements(VersionVector dropped) {
     var elements = new ArrayList<Element>();

@@ -22,7 +22,7 @@ import java.util.function.BiFunction;
 /** Packs the keys of a long script into pieces, each of which a replica handles in a few milliseconds. */
 public final class PieceWriter {
   private static final int PIECE_BYTES = 48 << 10;
-  /** A key that is only read costs one unit. */
+  /** A key that is only read costs one unit, and so does an element. */
   private static final int PIECE_UNITS = 256;
   private static final int UNITS_OF_A_WRITE = 6;
 
@@ -49,7 +49,7 @@ public final class PieceWriter {
     private void add(KeyPart part) {
       BatchCodec.write(part, out);
       writes |= part.isWritten();
-      units += part.isWritten() ? UNITS_OF_A_WRITE * (1 + part.writes().elements().size()) : 1;
+      units += part.isWritten() ? UNITS_OF_A_WRITE + part.writes().elements().size() : 1;
       if (units >= PIECE_UNITS || out.size() >= PIECE_BYTES) {
         end();
       }
@@ -99,7 +99,7 @@ public final class PieceWriter {
     do {
       int from = to;
       for (long size = 0; to < elements.size() && size < PIECE_BYTES
-          && UNITS_OF_A_WRITE * (to - from) < PIECE_UNITS; to++) {
+          && to - from < PIECE_UNITS; to++) {
         size += elements.get(to).id().size() + elements.get(to).record().valueBytes();
       }
       open(key.key(), !key.writes().isEmpty()).add(

@@ -150,6 +150,8 @@ public final class PublicationCoordination extends CompositeCoordination {
       return;
     }
     long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis()));
+    // The actor may be one whose earlier values were purged here.
+    hlc = Math.max(hlc, destination.deletedForGood().greatestHlc());
     for (var source : elements.sources()) {
       hlc = Math.max(hlc, source.version().greatestHlc());
     }

@@ -2,6 +2,7 @@ package dev.torc.cluster.storage.element;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -48,7 +49,7 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
     if (id.at(0) == ValueType.STREAM.ordinal()) {
       return Summary.term(id, record, deleted);
     }
-    return deleted.covers(record.version()) ? RecordHash.NONE : RecordHash.of(element, record);
+    return Purge.hasDeleted(deleted, record.version()) ? RecordHash.NONE : RecordHash.of(element, record);
   }
 
   public Survey withSum(long newSum) {

@@ -35,7 +35,8 @@ import java.util.stream.Stream;
  * name of one of the {@link #SCRIPTS} in place of a text.
  */
 public final class SimPrograms {
-  static final CommandLimits LIMITS = new CommandLimits(1 << 20, 64 << 20);
+  /** Small collections are purged too. */
+  static final CommandLimits LIMITS = new CommandLimits(1 << 20, 64 << 20, Integer.MAX_VALUE, 2);
 
   /** Each begins the reply to a program. No other reply of an executor begins with it. */
   private static final byte MARK = 'P';
@@ -77,6 +78,7 @@ public final class SimPrograms {
       "unlock", "if redis.call('GET', KEYS[1]) then return redis.call('DEL', KEYS[1]) end return 0",
       "skew", "if redis.call('EXISTS', ARGV[1]) == 0 then return redis.call('APPEND', KEYS[1], ARGV[2]) end",
       "fail", "redis.call('DEL', KEYS[1]) redis.call('SADD', KEYS[2], 'lost') return redis.call('NO-SUCH-COMMAND')",
+      "trimAndFail", "redis.call('LTRIM', KEYS[1], 0, 0) return redis.call('NO-SUCH-COMMAND')",
       "expire",
       "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
   private static final ProgramRunner RUNNER = runner(LIMITS);

@@ -161,7 +161,10 @@ class CommandPathTest {
   @Test
   void aCommandInSeveralBatchesKeepsItsPlaceInThePipeline() {
     var client = schedule.connect(0);
-    schedule.call(client, "RPUSH a" + " x".repeat(ProgramLimits.MOST_ELEMENTS_ALONE + 2));
+    schedule.call(client, "RPUSH a" + " x".repeat(ProgramLimits.MOST_ELEMENTS_ALONE + 1));
+    // After a merged write, each item needs its tombstone.
+    schedule.call(schedule.connect(0).at(Level.ONE), "RPUSH a x");
+    schedule.pass(100);
     long before = schedule.cluster.clients().requests();
 
     assertThat(schedule.call(client, "LTRIM a -1 -1", "LLEN a")).containsExactly("+OK", ":1");

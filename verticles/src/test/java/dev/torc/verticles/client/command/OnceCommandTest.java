@@ -73,9 +73,9 @@ class OnceCommandTest extends SharedNode {
     }
     assertThat(client.ask(once("a", 1, "COPY long copy"))).isEqualTo(":1");
     assertThat(client.ask(once("a", 2, "COPY long copy"))).startsWith("-UNCERTAIN the command is too large");
-    assertThat(client.ask(once("b", 1, "LTRIM long 29000 -1"))).isEqualTo("+OK");
-    assertThat(client.ask(once("b", 2, "LTRIM long 29000 -1"))).startsWith("-UNCERTAIN the command is too large");
-    assertThat(client.askAll("LLEN long", "LLEN copy")).containsExactly(":1000", ":30000");
+    assertThat(client.ask(once("b", 1, "LTRIM long 12000 -1"))).isEqualTo("+OK");
+    assertThat(client.ask(once("b", 2, "LTRIM long 12000 -1"))).startsWith("-UNCERTAIN the command is too large");
+    assertThat(client.askAll("LLEN long", "LLEN copy")).containsExactly(":18000", ":30000");
   }
 
   @ParameterizedTest
