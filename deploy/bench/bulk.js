@@ -11,7 +11,9 @@ const BATCH = 1000;
 const MAX_SHORT = 100_000;
 const REPLICAS = 3;
 
-const name = number => `job:${String(number).padStart(12, '0')}`;
+/** The names are in no order, as the ids of most jobs. `sorted` is the name at a rank. */
+const name = number => `job:${String(number * 2_654_435 % 1_000_000_007).padStart(12, '0')}`;
+const sorted = rank => `job:${String(rank).padStart(12, '0')}`;
 const inBatches = (size, command) => Array.from({ length: Math.ceil(size / BATCH) }, (_, batch) =>
   command(Array.from({ length: Math.min(BATCH, size - batch * BATCH) }, (_, i) => batch * BATCH + i)));
 
@@ -21,7 +23,7 @@ const FILLS = {
   set: (key, size) => inBatches(size, numbers => ['SADD', key, ...numbers.map(name)]),
   hash: (key, size) => inBatches(size, numbers => ['HSET', key, ...numbers.flatMap(number => [name(number), number])]),
   zset: (key, size) => inBatches(size, numbers => ['ZADD', key, ...numbers.flatMap(number => [number, name(number)])]),
-  names: (key, size) => inBatches(size, numbers => ['ZADD', key, ...numbers.flatMap(number => [0, name(number)])]),
+  names: (key, size) => inBatches(size, numbers => ['ZADD', key, ...numbers.flatMap(number => [0, sorted(number)])]),
 };
 
 /** As Sidekiq and Bull move due jobs. */
@@ -55,7 +57,7 @@ const TESTS = {
   'LTRIM-half': removingHalf('list', (key, half) => ['LTRIM', key, half, -1]),
   ZREMRANGEBYSCORE: removingHalf('zset', (key, half) => ['ZREMRANGEBYSCORE', key, '-inf', `(${half}`]),
   ZREMRANGEBYRANK: removingHalf('zset', (key, half) => ['ZREMRANGEBYRANK', key, -half, -1]),
-  ZREMRANGEBYLEX: removingHalf('names', (key, half) => ['ZREMRANGEBYLEX', key, '-', `(${name(half)}`]),
+  ZREMRANGEBYLEX: removingHalf('names', (key, half) => ['ZREMRANGEBYLEX', key, '-', `(${sorted(half)}`]),
   LPOP: popping('list', 'LPOP'),
   ZPOPMIN: popping('zset', 'ZPOPMIN'),
   SPOP: popping('set', 'SPOP'),

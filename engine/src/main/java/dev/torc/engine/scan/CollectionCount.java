@@ -81,7 +81,12 @@ final class CollectionCount {
   /** Of the live elements, ascending; null if they are not known. */
   private List<Bytes> orders = new ArrayList<>();
   private long orderBytes;
+  /** The row has them only for a list or a stream. */
   private NameBounds names = NameBounds.NONE;
+  /** No record has a greater place. A publication writes its elements in that order. */
+  private int lastPlace = -1;
+  /** Whether each value is known to have its entry in the index. Otherwise a count of the elements writes them. */
+  private boolean hasWholeIndex;
 
   /** Null until a read skips or counts many elements. */
   private Positions positions;
@@ -156,6 +161,7 @@ final class CollectionCount {
       read.orders.add(in.bytes());
       read.reach(read.orders.getLast());
     }
+    read.lastPlace = Key.LAST_PLACE;
     read.names = (flags & HAS_NAMES) != 0 ? NameBounds.read(in) : NameBounds.UNKNOWN;
     in.end();
     return read;
@@ -199,16 +205,15 @@ final class CollectionCount {
     if (!isComplete() || records == 0) {
       return isComplete();
     }
-    if (hasNameAtEnd(id)) {
-      return names.excludes(id);
+    if ((isInNames(id) && names.excludes(id)) || (lastPlace < Key.LAST_PLACE && Key.place(id) > lastPlace)) {
+      return true;
     }
     return records == count && orders != null && (type == ValueType.HASH || type == ValueType.SET)
         && Collections.binarySearch(orders, Selected.Range.orderByPlace(id)) < 0;
   }
 
-  private boolean hasNameAtEnd(Bytes id) {
-    return type == ValueType.LIST
-        || (type == ValueType.STREAM && Element.name(id).compareTo(StreamEntry.NAMES_END) < 0);
+  private boolean isInNames(Bytes id) {
+    return type != ValueType.STREAM || Element.name(id).compareTo(StreamEntry.NAMES_END) < 0;
   }
 
   /** Whether every record is a tombstone. */
@@ -225,6 +230,10 @@ final class CollectionCount {
   boolean isDense() { return records < 2 * count; }
 
   boolean isIndexed() { return isIndexed; }
+
+  boolean hasWholeIndex() {
+    return hasWholeIndex;
+  }
 
   /** The orders of all live elements, ascending; null if they are not known. */
   List<Bytes> orders() {
@@ -369,6 +378,7 @@ final class CollectionCount {
   }
 
   void onIndexed() {
+    hasWholeIndex = isAllLive();
     isIndexed = true;
   }
 
@@ -407,8 +417,10 @@ final class CollectionCount {
     records += (now.isEmpty() ? 0 : 1) - (before.isEmpty() ? 0 : 1);
     if (records == 0 && isComplete()) {
       names = NameBounds.NONE;
-    } else if (!now.isEmpty() && hasNameAtEnd(id)) {
-      names = names.with(id);
+      lastPlace = -1;
+    } else if (!now.isEmpty()) {
+      names = isInNames(id) ? names.with(id) : names;
+      lastPlace = Math.max(lastPlace, element.place());
     }
     values += values(now) - values(before);
     sum ^= Survey.hash(element, id, before, deleted) ^ Survey.hash(element, id, now, deleted);

@@ -184,7 +184,7 @@ public final class CollectionCounts {
     count.onCounted(ElementScan.walk(count.collection(), count.type(), count.nextPlace(), looks, tables,
         (key, element) -> {
           count.change(key, element.id(), StoredRecord.EMPTY, element.record());
-          if (isStored) {
+          if (isStored && !count.hasWholeIndex()) {
             OrderIndex.write(tables, batch, count.collection(), count.type(),
                 new Element(element.id(), StoredRecord.EMPTY), element.record(), database.format());
           }

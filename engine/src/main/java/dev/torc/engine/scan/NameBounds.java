@@ -5,8 +5,9 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 
 /**
- * The least and the greatest id among the records of a list's items or of a stream's entries, tombstones included. A
- * pushed item and an appended entry lie outside, so their writes need no read. The bounds only grow.
+ * The least and the greatest id among the records of a collection, tombstones included. Of a stream only the entries
+ * count. A pushed item, an appended entry and each further piece of a stored result lie outside, so their writes need
+ * no read. The bounds only grow.
  */
 record NameBounds(Bytes least, Bytes greatest) {
   /** Of no record. */

@@ -18,6 +18,7 @@ import dev.torc.engine.table.JournalWriter;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.ByteWriter;
+import java.util.Comparator;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -31,6 +32,7 @@ final class ShardCommit {
   private static final long KEPT_BYTES = 1 << 20;
   /** For fewer records, an entry of the journal would cost as much as it saves. */
   private static final int LEAST_IN_JOURNAL = 4;
+  private static final int MIN_SORTED = 64;
 
   private final Database database;
   private final Actors actors;
@@ -130,13 +132,20 @@ final class ShardCommit {
   private void putRecords(Tables tables, List<Entry<Key, StoredRecord>> all) throws RocksDBException {
     boolean mayWait = all.size() >= LEAST_IN_JOURNAL && database.ring().topology().isPresent()
         && database.refusal() == null;
-    for (var record : all) {
+    for (var record : inTableOrder(all)) {
       if (record.isChanged()) {
         putRecord(tables, record, mayWait && !record.before.isEmpty()
             && records.isSmall(record.before.valueBytes()));
       }
     }
     records.write(batch);
+  }
+
+  /** RocksDB inserts a key faster if it is near the one before it. */
+  private static List<Entry<Key, StoredRecord>> inTableOrder(List<Entry<Key, StoredRecord>> all) {
+    return all.size() < MIN_SORTED || !all.getLast().id.isElement()
+        ? all
+        : all.stream().sorted(Comparator.comparingLong(record -> record.id.position())).toList();
   }
 
   private void putRecord(Tables tables, Entry<Key, StoredRecord> record, boolean mayWait) throws RocksDBException {

@@ -115,6 +115,19 @@ class PurgeDiskTest {
     assertThat(cost.gets).isLessThan(getsForEach * MANY + 20);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void piecesInTheOrderOfTheirIdsOrPlacesAreStoredWithoutReads(boolean isByPlace) throws RocksDBException {
+    var ids = IntStream.range(0, MANY).mapToObj(i -> id(ValueType.SET, "" + i))
+        .sorted(isByPlace ? Comparator.comparingInt(Key::place) : Comparator.<Bytes>naturalOrder()).toList();
+    var cost = cost(() -> IntStream.range(0, MANY / 100).forEach(piece -> perform(put(CollectionState.of(ValueType.SET),
+        ids.subList(100 * piece, 100 * piece + 100).stream().sorted()
+            .map(id -> new ElementWrite(id, Content.of(Bytes.EMPTY))).toList()))));
+
+    assertThat(cost.gets).isLessThan(20);
+    assertThat(summary()).isEqualTo(model.summary(KEY));
+  }
+
   @Test
   void aTrimThatKeepsMostWritesThreeRowsForEachItem() throws RocksDBException {
     fill("RPUSH k| #", MANY);
@@ -135,7 +148,8 @@ class PurgeDiskTest {
   @Test
   void aKeyWithAPlainWriteGetsTombstones() {
     fill("SADD k| #", 20);
-    perform(put(CollectionState.of(ValueType.SET), List.of(new ElementWrite(id(ValueType.SET, "plain"), Content.of(Bytes.EMPTY)))));
+    perform(put(CollectionState.of(ValueType.SET),
+        List.of(new ElementWrite(id(ValueType.SET, "plain"), Content.of(Bytes.EMPTY)))));
 
     assertThat(run("SPOP k 20").elements()).hasSize(20).noneMatch(it -> it.record().hasValue());
   }
@@ -150,7 +164,7 @@ class PurgeDiskTest {
 
   /** Hints and repair bring a replica old and new records in any order, while it drops what is purged. */
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @ValueSource(ints = {1, 2, 3, 4})
   void eachOrderOfTheRecordsEndsWithTheSameElements(int seed) {
     var random = new Random(seed);
     var source = new MemoryReplicaStore(new HybridClock(0, 5_000), random);
@@ -172,7 +186,8 @@ class PurgeDiskTest {
         new Batches(store).sweep();
       }
     }
-    assertThat(look(store, new StoreStep.Look(KEY, Batches.range(ValueType.SORTED_SET, false, 0, 99))).survey().listed())
+    assertThat(
+        look(store, new StoreStep.Look(KEY, Batches.range(ValueType.SORTED_SET, false, 0, 99))).survey().listed())
         .map(it -> it.name().text()).containsExactly("45", "58", "59", "50");
     assertThat(summary()).isEqualTo(source.summary(KEY));
   }

@@ -374,7 +374,9 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public boolean purge(KeyName key, Stream<KeyElement> kept, long maxBytes) {
     var state = state(key);
-    return state.purge(kept.iterator(), id -> copied(state, id), maxBytes);
+    boolean isPurged = state.purge(kept.iterator(), id -> copied(state, id), maxBytes);
+    checkpoint(false);
+    return isPurged;
   }
 
   @Override

@@ -65,6 +65,11 @@ public final class KeyResult {
     return false;
   }
 
+  /** Whether the replicas have more elements to drop than one commit takes. */
+  boolean leavesGarbage() {
+    return elements == Elements.DELETED && copy.summary().count() > Summary.FEW;
+  }
+
   /** The memory of what was read. */
   public long copiedBytes() {
     return copy.bytes();

@@ -405,7 +405,8 @@ final class KeyState {
         ? earlier.before
         : isCleared() ? StoredRecord.EMPTY : Outlines.of(before.get(), Outlines.SMALL_BYTES);
     var dot = new Dot(actor, tick());
-    var record = new StoredRecord(base.seenVersion(copy.deleted).merge(superseded).with(dot), List.of(sibling(dot, now)));
+    var record = new StoredRecord(base.seenVersion(copy.deleted).merge(superseded).with(dot),
+        List.of(sibling(dot, now)));
     var change = new Change(base, earlier != null ? earlier.old : view(id, base).map(KeyElement::position), record, now,
         log.epoch());
     layer.set(id, change);
@@ -453,8 +454,8 @@ final class KeyState {
   }
 
   /**
-   * Removes all elements but these by a {@link Purge}, and returns whether it has. That is not possible if the key has a
-   * plain write: only a listing of all elements would show which of them need tombstones.
+   * Removes all elements but these by a {@link Purge}, and returns whether it has. That is not possible if the key has
+   * a plain write: only a listing of all elements would show which of them need tombstones.
    *
    * @param copied the record of an element in the copy
    */
@@ -617,7 +618,8 @@ final class KeyState {
   }
 
   /**
-   * A few elements of a large copy that were removed before the key get tombstones too, which frees their space at once.
+   * A few elements of a large copy that were removed before the key get tombstones too, which frees their space at
+   * once.
    *
    * @param dropped what the stores drop by themselves. That needs no tombstone, and so no reaping
    */

@@ -31,6 +31,7 @@ public final class PieceWriter {
   private final Map<Place, Open> byPlace = new LinkedHashMap<>();
   private final Map<List<NodeId>, Open> byReplicas = new LinkedHashMap<>();
   private final List<Piece> pieces = new ArrayList<>();
+  private final List<KeyResult> last = new ArrayList<>();
   private HashedKeys keys = new HashedKeys();
   private HashedKeys states = new HashedKeys();
   private long bytes;
@@ -92,8 +93,17 @@ public final class PieceWriter {
     return SplitMix64.mix(hash) + copy.fingerprint;
   }
 
-  /** Each part of a collection has the record of its key. */
+  /** A key whose elements are deleted comes last. Otherwise the replicas would drop these before they unlock. */
   void add(KeyResult key) {
+    if (key.leavesGarbage()) {
+      last.add(key);
+    } else {
+      pack(key);
+    }
+  }
+
+  /** Each part of a collection has the record of its key. */
+  private void pack(KeyResult key) {
     var elements = key.writes().elements();
     int to = 0;
     do {
@@ -117,6 +127,7 @@ public final class PieceWriter {
   }
 
   Round.Packed finish() {
+    last.forEach(this::pack);
     byReplicas.values().forEach(Open::end);
     var quorums = new LinkedHashMap<PreferenceList, Place>();
     byPlace.keySet().forEach(place -> quorums.putIfAbsent(place.nodes(), place));
