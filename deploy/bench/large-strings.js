@@ -49,6 +49,9 @@ async function largeStrings(options) {
   for (const server of await startAll(options)) {
     const [port] = server.ports;
     for (const size of options.sizes) {
+      // Zeros would not be stored. The last change gives the string its segments.
+      await ask(port, 'SETRANGE', size, size - 1, 'x');
+      await ask(port, 'BITOP', 'NOT', size, size);
       await ask(port, 'SETRANGE', size, size - 1, 'x');
     }
     for (let round = 1 - options.warmUps; round <= options.rounds; round++) {

@@ -94,28 +94,36 @@ public final class OpenString implements Bits.Source {
     return StringSegments.join(elements).orElseThrow(() -> new CommandError(TORN));
   }
 
-  /** The bytes from one offset to before the other, as far as the string has them. */
+  /**
+   * The bytes from one offset to before the other, as far as the string has them. It lists no segments, because a
+   * listing without a majority may fail beside writers.
+   */
   public Bytes slice(long from, long to) {
     int end = (int) Math.min(to, length());
-    return from >= end ? Bytes.EMPTY : covering((int) from, end).slice((int) from, end);
+    return from >= end ? Bytes.EMPTY : part((int) from, end).slice((int) from, end);
   }
 
   /** It reads the segments of the range or all stored ones, whichever are fewer. */
   @Override
   public SparseBytes covering(int from, int to) {
+    if (!hasSegments()) {
+      return part(from, to);
+    }
+    int segments = Math.ceilDiv(to, head().segmentBytes()) - from / head.segmentBytes();
+    return listed != null || segments == head.count() || segments > Math.max(FEW, head.stored())
+        ? all()
+        : part(from, to);
+  }
+
+  private SparseBytes part(int from, int to) {
     var parts = SparseBytes.zeros(length());
     if (!hasSegments()) {
       return parts.put(from, root.orElseThrow().payload().slice(from, to));
     }
-    int first = from / head.segmentBytes();
-    int end = Math.ceilDiv(to, head.segmentBytes());
-    if (listed != null || end - first == head.count() || end - first > Math.max(FEW, head.stored())) {
-      return all();
-    }
     boolean hasGaps = false;
     boolean fits = true;
     // A keyspace may take a segment for absent until it is fetched. So the run continues, and finds all that it needs.
-    for (int index = first; index < end; index++) {
+    for (int index = from / head.segmentBytes(); index <= (to - 1) / head.segmentBytes(); index++) {
       var segment = segment(index);
       hasGaps |= segment.size() == 0;
       fits &= segment.size() == 0 || segment.size() == head.bytesOf(index);

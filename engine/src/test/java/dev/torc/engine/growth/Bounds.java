@@ -79,7 +79,7 @@ final class Bounds {
    */
   static final Map<String, String> ABOVE_REDIS = Map.of(
       "a collection or a large string", "!RENAME l d; !RENAMENX s other; !MOVE h 1; !RENAME whole d; !RENAME bits d",
-      "a large string that `SET` has stored",
+      "a large string that is stored whole",
       "!EXPIRE whole 9; !PEXPIRE whole 9999; !EXPIREAT whole 1999999999; !PEXPIREAT whole 1999999999999; "
           + "!PERSIST whole",
       "such a string, at its first change",

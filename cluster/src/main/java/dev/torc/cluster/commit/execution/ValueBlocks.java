@@ -77,7 +77,7 @@ public final class ValueBlocks {
     return Bytes.of(part);
   }
 
-  /** The blocks behind the part come first, because a program often goes on there. */
+  /** The blocks behind the part come first, because a program often continues there. */
   private void keep(Write write, Bytes whole, int first, int end) {
     int count = Math.ceilDiv(whole.size(), BLOCK_BYTES);
     long room = end - first + maxBlocks - Math.min(maxBlocks / 2, (long) asked.size() + end - first);

@@ -3,7 +3,13 @@ package dev.torc.cluster.commit.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.commands.keyspace.KeyName;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Payload;
 import java.util.List;
@@ -82,5 +88,33 @@ class ValueBlocksTest {
     assertThat(blocks.slice(value.write, value, 5, 9)).isEqualTo(Bytes.EMPTY);
     value.isFetched = true;
     value.assertPart(5, 9);
+  }
+
+  @Test
+  void theMergedPathFetchesAValueOnceForEachWrite() {
+    var record = StoredRecord.EMPTY;
+    for (var letter : List.of("a", "b")) {
+      record = record.update(record.version(), new Dot(77, ++hlc), Content.of(Bytes.of(letter.repeat(5 * BLOCK))));
+      for (int from : List.of(0, 3 * BLOCK, 7)) {
+        assertThat(mergedPart(record, from)).isEqualTo(Bytes.of(letter));
+      }
+    }
+    assertThat(reads).isEqualTo(2);
+  }
+
+  private Bytes mergedPart(StoredRecord record, int from) {
+    var run = new MergedRun(0, 0, Format.CURRENT, blocks);
+    while (true) {
+      var part = run
+          .run(keys -> keys.root(new KeyName(0, Bytes.of("k"))).orElseThrow().payload().slice(from, from + 1));
+      if (part.isPresent()) {
+        return part.get();
+      }
+      var thresholds = run.thresholds(run.needs());
+      for (var look : run.needs()) {
+        reads += look.isOfValues() ? 1 : 0;
+        run.onFound(look, new Outcome.Found(Outlines.of(record, thresholds.applyAsInt(look)), 1, 0));
+      }
+    }
   }
 }
