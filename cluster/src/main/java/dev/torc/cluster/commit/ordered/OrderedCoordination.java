@@ -280,6 +280,8 @@ public final class OrderedCoordination extends Coordination {
     }
     context.dropCalls(this);
     executor = next;
+    // An executor takes a request that runs nearby for a first send, and may answer it without the kept replies.
+    isNearby &= !sending.isAgain();
     long left = Math.min(leftMillis(context),
         (once == null ? untilMillis : deadlineMillis) - context.now().wallMillis());
     mayBeGivenBack = !isLong && passedOver.isEmpty() && isAtMajority && !executor.equals(context.self());

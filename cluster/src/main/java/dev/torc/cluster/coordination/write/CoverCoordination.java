@@ -8,41 +8,79 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.command.option.Level;
+import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.version.StoredRecord;
 
 /**
  * Makes a plain {@code SET} or {@code DEL} again, because a replica held a collection that this node's store had not
  * seen. A collection stays beside a write that has not seen its last element. So a quorum is read first, and the second
  * write supersedes what it held. Elements that are added meanwhile stay. There is no third write.
+ *
+ * <p>
+ * A value is visible beside the collection. So a batch may read and replace it, and a second plain write would apply it
+ * twice. If batches write the key, the second write is a compare-and-swap instead. It changes nothing after such a
+ * batch.
  */
 final class CoverCoordination extends CompositeCoordination {
-  private final Request.Write write;
+  private static final int READ = 0;
+  private static final int SWAP = 1;
+  private static final int WRITE = 2;
 
-  /** @param write with the time that is left */
-  CoverCoordination(Request.Write write, ReplyTarget target) {
+  private final Request.Write write;
+  private final Outcome.Written first;
+  private StoredRecord held;
+
+  /**
+   * @param write with the time that is left
+   * @param first the write that has left the collection
+   */
+  CoverCoordination(Request.Write write, Outcome.Written first, ReplyTarget target) {
     super(target, write.terms().timeoutMillis());
     this.write = write;
+    this.first = first;
   }
 
   @Override
   public void start(EventContext context) {
     var level = write.level().countsHints() ? Level.SLOPPY : Level.QUORUM;
-    context.open(write.readAt(level),
-        new ReplyTarget.Part(this));
+    context.open(write.readAt(level), new ReplyTarget.Part(this, READ));
   }
 
   /** The first write is applied. So the client gets no refusal, which would say that nothing is. */
   @Override
-  public void onPart(Outcome outcome, EventContext context) {
-    if (outcome instanceof Outcome.Found found) {
-      var seen = Causality.after(Context.of(found.record().version())).until(write.causality().untilMillis());
-      var content = found.record().superseding(write.content());
-      var again = new Request.Write(write.key(), content, false, seen, write.terms());
-      var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-      context.open(new WriteCoordination(again, replicas, new ReplyTarget.Part(this), context));
-      return;
+  public void onPart(int part, Outcome outcome, EventContext context) {
+    switch (outcome) {
+      case Outcome.Found found -> onRead(found.record(), context);
+      case Outcome.Swapped swapped -> finish(swapped.isDone()
+          ? new Outcome.Written(swapped.context().version().greatest(), first.existed(), swapped.context(),
+              first.replicas())
+          : first, context);
+      case Outcome.Refused refused when part == SWAP && refused.reason() == Outcome.Reason.WRONG_TYPE ->
+        finish(first, context);
+      case Outcome.Refused refused when part == SWAP -> writeAgain(context);
+      case Outcome.Refused refused ->
+        finish(new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated"), context);
+      default -> finish(outcome, context);
     }
-    finish(outcome instanceof Outcome.Refused
-        ? new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated")
-        : outcome, context);
+  }
+
+  private void onRead(StoredRecord record, EventContext context) {
+    held = record;
+    boolean mayBeRead = !write.content().isTombstone() && held.knowsBatches() && !held.hasCounts();
+    if (mayBeRead && held.mayHaveBatchAfter(first.dot())) {
+      finish(first, context);
+    } else if (mayBeRead && held.shown().filter(it -> it.dot().equals(first.dot())).isPresent()) {
+      context.open(new Request.Swap(write.key(), Context.of(held.version()), write.content(), false,
+          ChosenLevels.MAJORITY.withWrite(write.level())), new ReplyTarget.Part(this, SWAP));
+    } else {
+      writeAgain(context);
+    }
+  }
+
+  private void writeAgain(EventContext context) {
+    var seen = Causality.after(Context.of(held.version())).until(write.causality().untilMillis());
+    var again = new Request.Write(write.key(), held.superseding(write.content()), false, seen, write.terms());
+    var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+    context.open(new WriteCoordination(again, replicas, new ReplyTarget.Part(this, WRITE), context));
   }
 }

@@ -515,7 +515,7 @@ public final class WriteCoordination extends Coordination {
     if (!replied && replication.quorum().verdict() == Quorum.Verdict.REACHED && before.isUnseen()
         && write.causality().context().isEmpty()) {
       context.end(this);
-      context.open(new CoverCoordination(write.within(leftMillis(context)), target()));
+      context.open(new CoverCoordination(write.within(leftMillis(context)), written(), target()));
       return;
     }
     if (!replied && phase == Phase.REPLICATING && !write.content().isIncrement()
@@ -533,9 +533,7 @@ public final class WriteCoordination extends Coordination {
       replied = switch (replication.quorum().verdict()) {
         case PENDING -> false;
         case REACHED -> {
-          context.reply(this, write.content().isIncrement()
-              ? counted(context)
-              : new Outcome.Written(dot, before.isLive(), writtenContext, replication.holders()));
+          context.reply(this, write.content().isIncrement() ? counted(context) : written());
           yield true;
         }
         case IMPOSSIBLE -> {
@@ -552,6 +550,10 @@ public final class WriteCoordination extends Coordination {
       }
       context.end(this);
     }
+  }
+
+  private Outcome.Written written() {
+    return new Outcome.Written(dot, before.isLive(), writtenContext, replication.holders());
   }
 
   /**
