@@ -301,7 +301,7 @@ final class LoopVerticle extends VerticleBase {
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
     coordinator.onProof(node.engine().slots()::needsProof, node.upkeep()::proof);
-    coordinator.executor().allowForScripts(node.config().scriptRequestMillis());
+    coordinator.executor().allowForLongWork(node.config().longRequestMillis());
     coordinator.onPolicies(node.requirements());
     return coordinator;
   }

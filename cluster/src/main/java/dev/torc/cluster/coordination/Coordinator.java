@@ -50,6 +50,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
@@ -204,7 +205,7 @@ public final class Coordinator {
     times = listener;
   }
 
-  /** @param listener gets the number of a client's request that begins to wait for a lock or a long script */
+  /** @param listener gets the number of a client's request that begins to wait for a lock or for long work */
   public void reportWaits(LongConsumer listener) {
     waits = listener;
   }
@@ -530,8 +531,16 @@ public final class Coordinator {
   }
 
   public List<Effect> onRoundDue(Moment now) {
-    return executor.beginRound(event(now)).<List<Effect>>map(round -> List.of(new Effect.Execute(round)))
-        .orElse(List.of());
+    var event = event(now);
+    executor.beginRound(event).ifPresent(round -> event.effects.add(new Effect.Execute(round)));
+    return event.bundled();
+  }
+
+  /** As {@link Executor#look}. */
+  public List<Effect> onLook(StoreStep.Look look, Consumer<StoreAnswer> answer, Moment now) {
+    var event = event(now);
+    executor.look(look, answer, event);
+    return event.bundled();
   }
 
   /** @param fault the exception that has ended the round of {@link Effect.Execute}, if any */

@@ -232,7 +232,7 @@ final class CoordinatorEvent implements EventContext {
 
   /** @param outcome of an executor, for the operation */
   void noteLongWait(Coordination operation, Outcome outcome) {
-    if (Outcome.LacksTime.FOR_SCRIPT.equals(outcome)) {
+    if (Outcome.LacksTime.FOR_LONG_WORK.equals(outcome)) {
       onWait(operation);
     }
   }

@@ -70,7 +70,7 @@ final class LockWait extends Coordination {
           : answer, context);
     } else if (answer instanceof BatchAnswer.Conflicting && context.isOpen(call.operation())) {
       if (patienceMillis == Long.MAX_VALUE) {
-        call.operation().allowForLongScript(context.config());
+        call.operation().allowForPieces(context.config());
         allowUpTo(call.operation().timeoutMillis(context.config()), context.config());
       }
       start(context);

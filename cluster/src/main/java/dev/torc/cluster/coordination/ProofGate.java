@@ -68,9 +68,7 @@ final class ProofGate {
       case Request.Swap it -> IntStream.of(it.key().slot());
       case Request.Ordered it -> it.keys().stream().mapToInt(Key::slot);
       case Request.Once it -> slots(it.request());
-      case Request.Publish it -> it.source() instanceof Request.Publish.Copied copied
-          ? IntStream.of(it.to().slot(), copied.from().slot())
-          : IntStream.of(it.to().slot());
+      case Request.Publish it -> IntStream.of(it.to().slot(), it.from().slot());
       case Request.Scan it -> slots(it.ranges()).filter(slot -> slot >= it.from().slot());
       case Request.ScanHere it -> slots(it.ranges());
       case Request.CountAll it -> slots(it.ranges());

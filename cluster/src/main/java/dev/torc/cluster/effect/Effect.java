@@ -39,6 +39,8 @@ public sealed interface Effect {
   enum Event {
     /** A script was too long for the executor's own thread. */
     SCRIPT_ASIDE,
+    /** So was a request without a script. */
+    COMMAND_ASIDE,
     /** A script has reached a limit of time or memory, or was killed. */
     SCRIPT_STOPPED,
     /** A long script was not committed before the deadline of its request. */

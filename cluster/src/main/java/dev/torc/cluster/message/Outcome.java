@@ -101,8 +101,8 @@ public sealed interface Outcome {
    * The executor has applied nothing, because it needs the time for so many bytes more. Only the coordinator gets this.
    */
   record LacksTime(long bytes) implements Outcome {
-    /** It needs the time of a long script. A node of format 3 gives it the longest time for bytes. */
-    public static final LacksTime FOR_SCRIPT = new LacksTime(1L << 41);
+    /** The request is long, or waits for a long one. */
+    public static final LacksTime FOR_LONG_WORK = new LacksTime(1L << 41);
   }
 
   /**

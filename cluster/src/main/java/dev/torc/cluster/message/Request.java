@@ -56,11 +56,17 @@ public sealed interface Request {
    * @param timeoutMillis 0: the configured one
    * @param onlyReads whether it writes nothing for certain, but for the removal of what has expired
    * @param wantsVersions whether the outcome also has the versions of keys that were only read
+   * @param staysHere whether this node must execute it, because an executor of format 4 cannot
    */
   record Ordered(List<Key> keys, Bytes program, ChosenLevels levels, long timeoutMillis, boolean onlyReads,
-      boolean wantsVersions) implements Request {
+      boolean wantsVersions, boolean staysHere) implements Request {
+    public Ordered(List<Key> keys, Bytes program, ChosenLevels levels, long timeoutMillis, boolean onlyReads,
+        boolean wantsVersions) {
+      this(keys, program, levels, timeoutMillis, onlyReads, wantsVersions, false);
+    }
+
     public Ordered with(ChosenLevels other) {
-      return new Ordered(keys, program, other, timeoutMillis, onlyReads, wantsVersions);
+      return new Ordered(keys, program, other, timeoutMillis, onlyReads, wantsVersions, staysHere);
     }
   }
 
@@ -91,25 +97,17 @@ public sealed interface Request {
       ChosenLevels levels) implements Request {}
 
   /**
-   * Replaces a key by a collection that is too large for a batch. The outcome is {@link Outcome.Swapped}, or a refusal
-   * for {@link Outcome.Reason#CONTENTION} if a source has changed meanwhile.
+   * Replaces a key by the copy of a collection that is too large for a batch. The outcome is {@link Outcome.Swapped},
+   * or a refusal for {@link Outcome.Reason#CONTENTION} if the copy cannot follow a change of the source.
    *
+   * @param moves whether the source is deleted
+   * @param claims whether ordered writes of the source wait meanwhile
    * @param random a positive number that tells publications apart
    */
-  record Publish(Key to, Source source, boolean onlyIfAbsent, long random, ChosenLevels levels) implements Request {
+  record Publish(Key from, Key to, boolean moves, boolean onlyIfAbsent, boolean claims, long random,
+      ChosenLevels levels) implements Request {
     /** The time is below that after which staged elements are removed. */
     public static final long MOST_MILLIS = 10 * 60_000;
-
-    public sealed interface Source {}
-
-    /** @param moves whether the source is deleted */
-    public record Copied(Key from, boolean moves) implements Source {}
-
-    /** @param sources the keys from which they were made */
-    public record Elements(ValueType type, List<ElementWrite> writes, long expiresAtMillis,
-        List<Work.Publish.Source> sources)
-        implements
-          Source {}
   }
 
   /** How a request has come to its executor. Nodes send the number. */
@@ -117,9 +115,9 @@ public sealed interface Request {
     /** The client's node executes it, because it holds the keys and the request only reads. */
     NEARBY,
     FIRST,
-    /** Another executor has it, and is silent. */
+    /** Another executor has it and is silent, or was lost. */
     AGAIN,
-    /** Another executor had it, and its connection broke. */
+    /** It may have ended the executors that had it: the connections to two of them broke. */
     AFTER_LOSS;
 
     public boolean isAgain() { return this == AGAIN || this == AFTER_LOSS; }
@@ -138,6 +136,16 @@ public sealed interface Request {
     public boolean isPassedOn() { return this == ONCE || this == TWICE; }
   }
 
+  /** When an executor may answer {@link Outcome.LacksTime#FOR_LONG_WORK}. Nodes send the number. */
+  enum Extension {
+    /** Only if the request may take longer for any reason. */
+    NONE,
+    /** The request has its first time. It gets more if it is long, or waits for a long one. */
+    FIRST,
+    /** The request has the time of long work. It gets that anew while it waits. */
+    FURTHER
+  }
+
   /**
    * An ordered request on its way to an executor.
    *
@@ -150,10 +158,13 @@ public sealed interface Request {
    * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}.
    *   From format 4 on
    * @param passing from format 4 on
+   * @param extension from format 5 on
+   * @param sinceMillis the wall time of its first send, under any id. Long requests take their turns by it. Before
+   *   format 5 it is the deadline
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
       int anchor, Sending sending, long leftMillis, boolean mayTakeLonger, ChosenLevels levels,
-      boolean mayBeGivenBack, Passing passing) implements ToReplica {
+      boolean mayBeGivenBack, Passing passing, Extension extension, long sinceMillis) implements ToReplica {
     public Execute {
       if (leftMillis < 1) {
         throw new IllegalArgumentException("a request with " + leftMillis + " ms left");
@@ -165,13 +176,14 @@ public sealed interface Request {
       boolean mayPass = sending == Sending.NEARBY && mayTakeLonger && levels.isMajority() && !keys.isEmpty();
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
           sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack,
-          mayPass ? Passing.ALLOWED : passing);
+          mayPass ? Passing.ALLOWED : passing, extension, sinceMillis);
     }
 
     /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */
     public Execute passedOn(long millis) {
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),
-          mayTakeLonger, levels, true, passing == Passing.ALLOWED ? Passing.ONCE : Passing.TWICE);
+          mayTakeLonger, levels, true, passing == Passing.ALLOWED ? Passing.ONCE : Passing.TWICE, extension,
+          sinceMillis);
     }
 
     /** Its replicas keep the reply. A request that declares no key has one that is made from its id. */

@@ -37,9 +37,7 @@ public record ChangedKeys(List<Bytes> names, boolean isEverything, boolean isSet
       case Request.Write it -> of(List.of(it.key()), 2 * holders(outcome) > replicas.applyAsInt(it.terms()));
       case Request.WriteElements it -> of(List.of(it.key()), 2 * holders(outcome) > replicas.applyAsInt(it.terms()));
       case Request.Swap it -> of(List.of(it.key()), isCertain);
-      case Request.Publish it when it.source() instanceof Request.Publish.Copied copied && copied.moves() ->
-        of(List.of(copied.from(), it.to()), isCertain);
-      case Request.Publish it -> of(List.of(it.to()), isCertain);
+      case Request.Publish it -> of(it.moves() ? List.of(it.from(), it.to()) : List.of(it.to()), isCertain);
       case Request.Ordered it -> of(it, outcome, usesAnyKey);
       case Request.Flush it -> new ChangedKeys(List.of(), true, isCertain);
       default -> NONE;

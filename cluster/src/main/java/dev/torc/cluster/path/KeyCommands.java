@@ -55,7 +55,7 @@ public final class KeyCommands {
     this.lines = new Lines(requests, blocked, admission);
     this.plain = new PlainCommands(requests);
     this.merged = new MergedCommands(requests, limits, blocks);
-    this.large = new LargeCommands(requests, merged);
+    this.large = new LargeCommands(requests);
     this.receipts = new PopReceipts(requests);
     this.waits = new Waits(requests, blocked, lines, receipts);
     this.crossSlot = crossSlot;

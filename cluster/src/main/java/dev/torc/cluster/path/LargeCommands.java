@@ -1,39 +1,25 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.commit.execution.MergedRun;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.ProgramWork;
-import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.RequestId;
-import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamId;
-import dev.torc.protocol.command.Access;
-import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.GeoCommand;
 import dev.torc.protocol.command.HashCommand;
-import dev.torc.protocol.command.SetCommand;
-import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
-import dev.torc.protocol.command.error.Errors;
-import dev.torc.protocol.command.option.Level;
-import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -44,9 +30,9 @@ import java.util.function.Consumer;
  * <li>LTRIM, XTRIM and similar removals go on as further requests. So they are not atomic.
  * <li>HEXPIRE and HPERSIST write the values of their fields again. They go on with fewer fields at a time, and are not
  * atomic either.
- * <li>A command that replaces a key stages the elements, and publishes them atomically. If that fails because a source
- * has changed, it runs as a transaction, which takes more elements than a single command.
- * <li>A command that adds more bytes than a batch takes is a merged write.
+ * <li>RENAME, MOVE and COPY stage the elements, and publish them atomically. If the copy cannot follow the changes of
+ * its source, the command begins again and claims the source.
+ * <li>A write that an executor of format 4 has refused for its size runs at this node.
  * </ul>
  */
 final class LargeCommands {
@@ -54,15 +40,13 @@ final class LargeCommands {
 
   private static final int START = 2;
   private static final int STOP = 3;
-  /** What the reply of a transaction of one command has before that of the command. */
-  private static final Bytes ONE_REPLY = Bytes.of("*1\r\n");
+  /** Only writes without a majority can spoil a copy that has claimed its source. */
+  private static final int MAX_COPIES = 4;
 
   private final KeyRequests requests;
-  private final MergedCommands merged;
 
-  LargeCommands(KeyRequests requests, MergedCommands merged) {
+  LargeCommands(KeyRequests requests) {
     this.requests = requests;
-    this.merged = merged;
   }
 
   /**
@@ -77,7 +61,7 @@ final class LargeCommands {
       call.place.send(call.work, kept -> onKept(call, kept), call.place::fail);
     } else {
       id.ifPresent(RequestId::spend);
-      runParts(call, first);
+      runParts(call, first, 0);
     }
   }
 
@@ -89,26 +73,21 @@ final class LargeCommands {
     }
   }
 
-  private void runParts(Call call, ProgramResult first) {
+  /** @param copies how many copies of its source have failed */
+  private void runParts(Call call, ProgramResult first, int copies) {
     switch (call.command) {
       case StreamCommand.Add add when first.rest().isPresent() -> trimAfter(call, add, ProgramReplies.of(first));
       case Command trim when first.rest().isPresent() -> trim(call, first, 0);
       case HashCommand.Expire expire -> new FieldParts(call, expire.fields()).goOn(first);
       case HashCommand.Persist persist -> new FieldParts(call, persist.fields()).goOn(first);
       case StrongCommand.Rename rename ->
-        copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename");
-      case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move");
-      case StrongCommand.Copy copy -> copy(call, false, !copy.replace(), RespValue.ONE, "copy");
-      case Command write when write.access() != Access.READ
-          && (write instanceof StrongCommand.Restore || CommandTable.find(call.words).merges(write)) ->
-        merged.execute(write, this::atQuorum, call.by, call.place::answer,
-            (run, executed) -> store(call, run, executed));
+        copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename", copies);
+      case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move", copies);
+      case StrongCommand.Copy copy -> copy(call, false, !copy.replace(), RespValue.ONE, "copy", copies);
+      case Command write when !write.onlyReads() && requests.format() <= Format.FOURTH ->
+        call.place.send(call.work.here(), result -> call.place.answer(ProgramReplies.of(result)), call.place::fail);
       default -> call.place.answer(ProgramReplies.of(first));
     }
-  }
-
-  private Terms atQuorum(Key key) {
-    return requests.requirements().of(key.bytes(), ChosenLevels.NONE).at(Level.QUORUM);
   }
 
   // ---- in parts
@@ -156,63 +135,35 @@ final class LargeCommands {
 
   // ---- by a publication
 
-  private void copy(Call call, boolean moves, boolean onlyIfAbsent, RespValue done, String event) {
+  private void copy(Call call, boolean moves, boolean onlyIfAbsent, RespValue done, String event, int copies) {
     var from = call.work.keys().getFirst();
     var to = call.work.keys().getLast();
-    publish(call, to, new Request.Publish.Copied(from, moves), onlyIfAbsent, RespValue.ZERO, () -> {
-      if (moves) {
-        requests.events().send(new KeyEvent(new KeyEvent.Kind('g', event + "_from"), from));
-      }
-      requests.events().send(new KeyEvent(new KeyEvent.Kind('g', event + "_to"), to));
-      call.place.answer(done);
-    });
-  }
-
-  private void store(Call call, MergedRun run, CommandInterpreter.Executed executed) {
-    var writes = run.writes();
-    if (writes.size() != 1 || !(writes.getFirst() instanceof MergedRun.OfElements made) || !replaces(call.command)) {
-      merged.write(run, executed, call.by, call.place::answer);
-      return;
-    }
-    var named = call.command.keys();
-    boolean readsItself = Collections.frequency(named, made.key().bytes()) > 1;
-    var sources = run.sources().stream().filter(it -> readsItself || !it.key().equals(made.key())).toList();
-    var elements = new Request.Publish.Elements(made.type(), made.writes(), made.expiresAtMillis(), sources);
-    boolean onlyIfAbsent = call.command instanceof StrongCommand.Restore restore && !restore.replace();
-    publish(call, made.key(), elements, onlyIfAbsent, RespValue.error(Errors.BUSY_KEY), () -> {
-      merged.sendEvents(made.key(), executed);
-      call.place.answer(executed.reply());
-    });
-  }
-
-  private static boolean replaces(Command command) {
-    return command instanceof StrongCommand.Restore || command instanceof CollectionCommand.Sort
-        || command instanceof SetCommand.CombineStore || command instanceof SortedSetCommand.CombineStore
-        || command instanceof SortedSetCommand.RangeStore || command instanceof GeoCommand.Search;
-  }
-
-  private void publish(Call call, Key to, Request.Publish.Source source, boolean onlyIfAbsent, RespValue ifPresent,
-      Action onDone) {
-    var request = new Request.Publish(to, source, onlyIfAbsent,
+    var request = new Request.Publish(from, to, moves, onlyIfAbsent, copies > 0,
         requests.loop().random().nextLong(1, Long.MAX_VALUE), call.work.levels());
     requests.ask(request, call.by, outcome -> {
       switch (outcome) {
-        case Outcome.Swapped swapped when swapped.isDone() -> onDone.run();
-        case Outcome.Swapped swapped -> call.place.answer(ifPresent);
-        case Outcome.Refused refused when refused.reason() == Outcome.Reason.CONTENTION ->
-          runAsTransaction(call, refused);
+        case Outcome.Swapped swapped when swapped.isDone() -> {
+          if (moves) {
+            requests.events().send(new KeyEvent(new KeyEvent.Kind('g', event + "_from"), from));
+          }
+          requests.events().send(new KeyEvent(new KeyEvent.Kind('g', event + "_to"), to));
+          call.place.answer(done);
+        }
+        case Outcome.Swapped swapped -> call.place.answer(RespValue.ZERO);
+        case Outcome.Refused refused when refused.reason() == Outcome.Reason.CONTENTION && copies + 1 < MAX_COPIES ->
+          beginAgain(call, copies + 1);
         default -> call.place.fail(outcome);
       }
     });
   }
 
-  private static void runAsTransaction(Call call, Outcome.Refused changed) {
-    send(call, new Program.Transaction(List.of(), List.of(new Program.Words(call.words))), result -> {
-      var reply = result.reply();
-      if (reply.at(0) == ONE_REPLY.at(0)) {
-        call.place.answer(new RespValue.Encoded(reply.slice(ONE_REPLY.size(), reply.size())));
+  /** The source may be small by now, or gone. */
+  private void beginAgain(Call call, int copies) {
+    call.place.send(call.work, result -> {
+      if (result.isTooLarge()) {
+        runParts(call, result, copies);
       } else {
-        call.place.fail(changed);
+        call.place.answer(ProgramReplies.of(result));
       }
     }, call.place::fail);
   }

@@ -7,9 +7,11 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.ValueReplies;
 import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.element.Selected;
@@ -17,6 +19,7 @@ import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.HashCommand;
@@ -24,16 +27,18 @@ import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.resp.RespBuffer;
+import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
-/** Runs commands on the merged path: the interpreter works on what reads have found, and its writes are plain ones. */
+/**
+ * Runs commands on the merged path: the interpreter works on what reads have found, and its writes are plain ones. A
+ * command that works too much for the event loop goes on aside.
+ */
 final class MergedCommands {
   private final KeyRequests requests;
   private final CommandInterpreter interpreter;
@@ -51,14 +56,7 @@ final class MergedCommands {
       requests.sendAll(del.keys().stream().distinct().map(key -> requests.delete(key, by)).toList(), by, reply,
           outcomes -> RespValue.integer(Arrays.stream(outcomes).filter(ValueReplies::existed).count()));
     } else {
-      execute(command, key -> levelOfReads(key, command, by), by, reply,
-          (run, executed) -> {
-            if (executed.isTooLarge() && !command.onlyReads() && command.keys().size() == 1) {
-              onTooLarge.accept(executed.reply());
-            } else {
-              write(run, executed, by, reply);
-            }
-          });
+      new Reading(command, by, reply, onTooLarge).run();
     }
   }
 
@@ -83,40 +81,26 @@ final class MergedCommands {
             : requirement.read();
   }
 
-  /**
-   * Reads until the command has all it needs. Nothing is written.
-   *
-   * @param reply gets the error of a read
-   */
-  void execute(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
-      BiConsumer<MergedRun, CommandInterpreter.Executed> then) {
-    new Reading(command, terms, by, reply, then).run();
-  }
-
-  void write(MergedRun run, CommandInterpreter.Executed executed, ConnectionTerms by, Consumer<RespValue> reply) {
-
-    write(run.writes().iterator(), false, executed, by, reply);
-  }
-
-  private void write(Iterator<MergedRun.Write> writes, boolean hasWritten, CommandInterpreter.Executed executed,
-      ConnectionTerms by,
+  /** @param next the first of the writes that is not sent yet */
+  private void write(List<MergedRun.Write> writes, int next, CommandInterpreter.Executed executed, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    if (!writes.hasNext()) {
+    if (next == writes.size()) {
       reply.accept(executed.reply());
       return;
     }
-    var write = writes.next();
+    var write = writes.get(next);
     requests.ask(request(write, by), by, outcome -> {
       if (OutcomeReplies.isError(outcome)) {
-        reply.accept(OutcomeReplies.error(hasWritten && outcome instanceof Outcome.Refused refused
-            ? new Outcome.Uncertain("the command has written its first key only: " + refused.detail())
+        reply.accept(OutcomeReplies.error(next > 0 && outcome instanceof Outcome.Refused refused
+            ? new Outcome.Uncertain("the command has written its first key or elements only: " + refused.detail())
             : outcome));
         return;
       }
-      if (write instanceof MergedRun.OfElements) {
+      boolean hasFurtherPart = next + 1 < writes.size() && writes.get(next + 1).key().equals(write.key());
+      if (write instanceof MergedRun.OfElements && !hasFurtherPart) {
         sendEvents(write.key(), executed);
       }
-      write(writes, true, executed, by, reply);
+      write(writes, next + 1, executed, by, reply);
     });
   }
 
@@ -133,7 +117,7 @@ final class MergedCommands {
   }
 
   /** A key that has expired is only hidden here. Its event follows when it is deleted. */
-  void sendEvents(Key written, CommandInterpreter.Executed executed) {
+  private void sendEvents(Key written, CommandInterpreter.Executed executed) {
     executed.events().stream().filter(event -> event.letter() != 'x' && event.key().name().equals(written.bytes()))
         .forEach(requests.events()::send);
   }
@@ -141,32 +125,68 @@ final class MergedCommands {
   /** The runs of one command, and the reads between them. */
   private final class Reading {
     private final Command command;
-    private final Function<Key, Terms> terms;
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
-    private final BiConsumer<MergedRun, CommandInterpreter.Executed> then;
+    private final Consumer<RespValue> onTooLarge;
     private final long nowMillis = requests.loop().wallMillis();
     /** Each run draws the same numbers, so it needs the same elements. */
     private final long seed = requests.loop().random().nextLong();
     private final MergedRun run = new MergedRun(nowMillis, seed, requests.format(), blocks);
 
-    private Reading(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
-        BiConsumer<MergedRun, CommandInterpreter.Executed> then) {
+    private Reading(Command command, ConnectionTerms by, Consumer<RespValue> reply, Consumer<RespValue> onTooLarge) {
       this.command = command;
-      this.terms = terms;
       this.by = by;
       this.reply = reply;
-      this.then = then;
+      this.onTooLarge = onTooLarge;
     }
 
     private void run() {
+      if (!run.isLong()) {
+        interpret().run();
+        return;
+      }
+      var loop = requests.loop();
+      var scope = loop.scopes().scope();
+      loop.aside(() -> {
+        try {
+          var next = interpret();
+          loop.later(() -> scope.resume(next));
+        } catch (RuntimeException | StackOverflowError fault) {
+          loop.later(() -> scope.onFault(fault));
+        }
+      });
+    }
+
+    /** Any thread may run it. Returns the next step, for the event loop. */
+    private Action interpret() {
+      boolean isAside = run.isLong();
       var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false);
-      run.run(keyspace -> interpreter.execute(command, keyspace, input))
-          .ifPresentOrElse(executed -> {
-            // New items are named by times, and the write must be later than all of them.
-            requests.onSeen(run.greatestHlc());
-            then.accept(run, executed);
-          }, () -> read(run.needs()));
+      var result = run.run(keyspace -> interpreter.execute(command, keyspace, input));
+      if (run.isLong() != isAside) {
+        return this::run;
+      }
+      if (result.isEmpty()) {
+        var needs = run.needs();
+        return () -> read(needs);
+      }
+      var executed = isAside ? withEncodedReply(result.get()) : result.get();
+      if (executed.isTooLarge() && !command.onlyReads() && command.keys().size() == 1) {
+        return () -> onTooLarge.accept(executed.reply());
+      }
+      // New items are named by times, and the write must be later than all of them.
+      long hlc = run.greatestHlc();
+      var writes = run.writes();
+      return () -> {
+        requests.onSeen(hlc);
+        write(writes, 0, executed, by, reply);
+      };
+    }
+
+    private CommandInterpreter.Executed withEncodedReply(CommandInterpreter.Executed executed) {
+      var encoded = RespBuffer.inPieces();
+      RespEncoder.encode(executed.reply(), by.version(), encoded);
+      return new CommandInterpreter.Executed(ProgramReplies.of(Bytes.of(encoded.takeWhole())), executed.events(),
+          executed.isTooLarge(), executed.rest(), executed.lastIds());
     }
 
     private void read(List<Need.Look> looks) {
@@ -181,7 +201,7 @@ final class MergedCommands {
 
     /** A fallback cannot list elements. It has counted for the key's record, so one replica lists them then. */
     private Terms termsOf(Need.Look look) {
-      var asked = terms.apply(look.key());
+      var asked = levelOfReads(look.key(), command, by);
       return asked.level().countsHints() && !(look.selected() instanceof Selected.Ids)
           && !requests.reachesMajority(look.key()) ? asked.at(Level.ONE) : asked;
     }

@@ -58,7 +58,10 @@ public sealed interface BatchStep extends StoreStep {
     }
   }
 
-  /** The claim of a script that runs aside. It comes before the claims of short requests. From format 4 on. */
+  /**
+   * The claim of a long request. It comes before the claims of short requests. From format 5 on, the answer is
+   * {@link BatchAnswer.Conflicting} while an earlier claim or a write is in the way. The claim is kept all the same.
+   */
   record LongClaim(Claim claim) implements BatchStep {}
 
   /**

@@ -44,6 +44,9 @@ final class OrderedCodec {
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
     writeLevels(request.levels(), out).bool(request.mayBeGivenBack()).u8(request.passing().ordinal());
+    if (out.format() > Format.FOURTH) {
+      out.u8(request.extension().ordinal()).varint(request.sinceMillis());
+    }
   }
 
   private static ByteWriter writeLevels(ChosenLevels levels, ByteWriter out) {
@@ -65,9 +68,14 @@ final class OrderedCodec {
   }
 
   static Request.Execute readRequest(ByteReader in) {
-    return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
+    long id = in.i64();
+    long deadlineMillis = in.varint();
+    boolean isFourth = in.format() <= Format.FOURTH;
+    return new Request.Execute(id, deadlineMillis, in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
         BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevels(in),
-        in.bool(), in.oneOf(Request.Passing.values()));
+        in.bool(), in.oneOf(Request.Passing.values()),
+        isFourth ? Request.Extension.NONE : in.oneOf(Request.Extension.values()),
+        isFourth ? deadlineMillis : in.varint());
   }
 
   private static ChosenLevels readLevels(ByteReader in) {

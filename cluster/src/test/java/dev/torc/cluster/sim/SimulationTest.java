@@ -60,9 +60,9 @@ public class SimulationTest {
     var expected = EnumSet.allOf(Effect.Event.class);
     expected.removeAll(EnumSet.of(Effect.Event.REPAIRED_BY_COMPARISON,
         Effect.Event.HINT_DROPPED));
-    // This workload has no long script, and no command that merges for want of a majority.
+    // This workload has no long request, and no command that merges for want of a majority.
     expected.removeAll(EnumSet.of(Effect.Event.SCRIPT_ASIDE, Effect.Event.SCRIPT_STOPPED, Effect.Event.SCRIPT_OVERDUE,
-        Effect.Event.MERGED_WITHOUT_MAJORITY));
+        Effect.Event.COMMAND_ASIDE, Effect.Event.MERGED_WITHOUT_MAJORITY));
     assertThat(announced).as("events that must occur; background tasks have their own tests")
         .containsKeys(expected.toArray(Effect.Event[]::new));
   }

@@ -279,6 +279,16 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public void onProgram() {
+    inner.onProgram();
+  }
+
+  @Override
+  public void onWork(long units) {
+    inner.onWork(units);
+  }
+
+  @Override
   public void checkpoint(boolean isLong) {
     inner.checkpoint(isLong);
   }

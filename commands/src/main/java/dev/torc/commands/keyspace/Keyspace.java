@@ -22,6 +22,8 @@ import java.util.stream.Stream;
  * guess too. A command counts each value that it keeps.
  */
 public interface Keyspace {
+  long MAX_WORK_OF_VALUE = 8_000;
+
   /**
    * A part of a listing. Listings are in the order of a hash, so every unsigned number is a cursor, and 0 is the first.
    * What exists during a whole listing is on one of its pages.
@@ -107,11 +109,26 @@ public interface Keyspace {
   /** Whether the run holds up only requests for its own keys. */
   boolean isAside();
 
-  /** A script begins. If the run is not aside, each method may end it once the script has used too much. */
+  /** The request calls a script, so it may run for as long as a script may. */
   void onScript();
 
+  /** The next program begins. If the run is not aside, each method may end it once the program has worked too much. */
+  default void onProgram() {}
+
   /**
-   * A script calls this often.
+   * Counts work that the keyspace cannot see, before it is done. One unit takes about a microsecond.
+   *
+   * @throws Unavailable as {@link #checkpoint}
+   */
+  default void onWork(long units) {}
+
+  /** The same for copying or passing values. One value alone is never too much, because nothing can split it. */
+  default void onWork(long values, long bytes) {
+    onWork(values + Math.min(bytes >> 10, Math.max(1, values) * MAX_WORK_OF_VALUE));
+  }
+
+  /**
+   * Ends a run that is too long for its thread.
    *
    * @param isLong whether it has taken more time or memory than a run gets that is not aside
    * @throws Unavailable if the run must be repeated aside, or with more time

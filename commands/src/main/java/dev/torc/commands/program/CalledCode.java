@@ -39,6 +39,8 @@ final class CalledCode {
     return true;
   }
 
+  boolean isEmpty() { return found.isEmpty(); }
+
   private Optional<Code> find(Program.Call call) {
     var text = Optional.ofNullable(texts.get(call.sha1()));
     try {

@@ -21,8 +21,8 @@ public interface ProgramHost {
   }
 
   /**
-   * How much a script may hold beyond the size of one message, as {@link Keyspace#heldBytes}. It may wait for that
-   * memory.
+   * How much a script or a single command may hold beyond the size of one message, as {@link Keyspace#heldBytes}. It
+   * may wait for that memory.
    */
   default long reserveLargeBatch() {
     return 0;

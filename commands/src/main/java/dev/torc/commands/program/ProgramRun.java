@@ -109,6 +109,7 @@ final class ProgramRun {
     int savepoint = keyspace.savepoint();
     List<AddedEntries> entries = List.of();
     try {
+      keyspace.onProgram();
       run();
       entries = setting.followed.take(keyspace.writtenBytes() - firstBytes,
           () -> new CommandRun(keyspace, input(false), interpreter.limits()));
@@ -180,11 +181,12 @@ final class ProgramRun {
     if (command instanceof DataCommand.Del del && !executed.reply().equals(RespValue.integer(del.keys().size()))) {
       del.keys().forEach(name -> keyspace.removeForGood(new KeyName(database, name)));
     }
-    boolean writesTooMuch = keyspace.writtenBytes() - firstBytes > writtenLimit(true);
-    refuseIfRepeated(executed.isTooLarge() || writesTooMuch);
-    isTooLarge = executed.isTooLarge() || writesTooMuch;
-    if (writesTooMuch) {
-      throw new Stopped("ERR the command writes more than " + writtenLimit(true) + " bytes" + NOTHING_WRITTEN);
+    long writtenBytes = keyspace.writtenBytes() - firstBytes;
+    refuseIfRepeated(executed.isTooLarge() || writtenBytes > writtenLimit(true));
+    long maxBytes = writtenBytes > writtenLimit(true) ? Math.max(writtenLimit(true), largeBatchBytes()) : writtenBytes;
+    isTooLarge = executed.isTooLarge() || writtenBytes > maxBytes;
+    if (writtenBytes > maxBytes) {
+      throw new Stopped("ERR the command writes more than " + maxBytes + " bytes" + NOTHING_WRITTEN);
     }
     rest = executed.rest();
     fingerprints = executed.lastIds();
@@ -221,7 +223,20 @@ final class ProgramRun {
 
   private CommandInput input(boolean isInScript) {
     long room = writtenLimit(program.work() instanceof Program.Words) - (keyspace.writtenBytes() - firstBytes);
-    return new CommandInput(database, setting.nowMillis, random, isInScript, setting.host.segmentation().within(room));
+    return new CommandInput(database, setting.nowMillis, random, isInScript, setting.host.segmentation().within(room),
+        this::onStore);
+  }
+
+  private void onStore(int elements) {
+    if (elements > ProgramLimits.MOST_RECORDS) {
+      largeBatchBytes();
+    }
+  }
+
+  /** Only a run that is aside may wait for this memory. */
+  private long largeBatchBytes() {
+    keyspace.checkpoint(true);
+    return setting.host.reserveLargeBatch();
   }
 
   /** The message is sent after the commit. */
@@ -264,7 +279,6 @@ final class ProgramRun {
     }
     int savepoint = keyspace.savepoint();
     sha1 = call.sha1();
-    keyspace.onScript();
     int selected = database;
     int firstEvent = events.size();
     int firstMessage = messages.size();
@@ -356,10 +370,7 @@ final class ProgramRun {
     if (!hasTooManyBytes && keyspace.writtenRecords() - firstRecords <= ProgramLimits.MOST_RECORDS) {
       return;
     }
-    if (sha1 != null) {
-      keyspace.checkpoint(true);
-    }
-    long largeBytes = sha1 == null ? 0 : setting.host.reserveLargeBatch();
+    long largeBytes = sha1 == null ? 0 : largeBatchBytes();
     if (keyspace.heldBytes() > largeBytes) {
       var subject = program.work() instanceof Program.Transaction
           ? Errors.TRANSACTION_TOO_LARGE + "; it"
@@ -374,8 +385,9 @@ final class ProgramRun {
   /** A limit that only holds for a repeated request is no fault of the program. */
   private void refuseIfRepeated(boolean isOverLimit) {
     if (isOverLimit && setting.mostBytes != ProgramRunner.ANY_BYTES) {
-      throw new Stopped(ErrorCode.TRYAGAIN.text("the node that ran the command gave no answer, and another node takes "
-          + "over only those that need up to " + setting.mostBytes + " bytes of memory" + NOTHING_WRITTEN));
+      throw new Stopped(
+          ErrorCode.TRYAGAIN.text("the node that ran the command gave no answer, twice; a third one takes "
+              + "over only those that need up to " + setting.mostBytes + " bytes of memory" + NOTHING_WRITTEN));
     }
   }
 }

@@ -42,8 +42,8 @@ public final class ProgramRunner {
 
   /**
    * @param nowMillis the time by which keys expire
-   * @param mostBytes limits each kind of memory that a program uses. It is small if an executor that had the request
-   *   has stopped answering, because the request may have ended that node
+   * @param mostBytes limits each kind of memory that a program uses. It is small if two executors were lost with the
+   *   request, because it may have ended these nodes
    * @throws Unavailable from the keyspace
    */
   public List<ProgramResult> run(ProgramRequest request, Keyspace keyspace, long nowMillis, long mostBytes,
@@ -51,6 +51,9 @@ public final class ProgramRunner {
     var code = new CalledCode(host, request.texts());
     if (!code.findsAll(request.programs())) {
       return List.of();
+    }
+    if (!code.isEmpty()) {
+      keyspace.onScript();
     }
     var setting = new ProgramRun.Setting(limits, parser, host, code, new CachingKeyspace(keyspace),
         request.events(), nowMillis, mostBytes, new FollowedStreams(request.followed()));

@@ -1,5 +1,6 @@
 package dev.torc.commands.run;
 
+import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -7,9 +8,14 @@ import java.util.random.RandomGenerator;
  *
  * @param database the selected one
  * @param isInScript whether a script gets the reply
+ * @param onStore gets the number of elements before the command replaces a key by them. It may wait for memory
  */
 public record CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript,
-    Segmentation segmentation) {
+    Segmentation segmentation, IntConsumer onStore) {
+  public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript,
+      Segmentation segmentation) {
+    this(database, nowMillis, random, isInScript, segmentation, elements -> {});
+  }
 
   /** For a command that gives no string segments. */
   public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript) {

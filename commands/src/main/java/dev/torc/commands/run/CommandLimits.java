@@ -3,7 +3,7 @@ package dev.torc.commands.run;
 /**
  * @param maxValueBytes the greatest size to which a command may extend a string
  * @param maxReadBytes the memory for all that one command reads or makes
- * @param maxElements how many elements a command may copy, store or trim
+ * @param maxElements how many elements a command may copy or trim
  * @param minPurged a request removes fewer elements of a key one by one, however few stay
  */
 public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements, int minPurged) {

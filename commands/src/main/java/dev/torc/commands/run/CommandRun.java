@@ -200,7 +200,7 @@ public final class CommandRun {
 
   /** Replaces the key by these elements, or deletes it if there are none. The reply is their number. */
   public RespValue store(Bytes name, ValueType type, List<KeyElement> elements, String event) {
-    checkElements(elements.size());
+    input.onStore().accept(elements.size());
     if (elements.isEmpty()) {
       delete(key(name));
     } else {
@@ -254,6 +254,7 @@ public final class CommandRun {
     if (isOverLimit()) {
       throw new CommandError(limits.error());
     }
+    keyspace.onWork(values, bytes);
   }
 
   public boolean isOverLimit() { return readBytes > limits.maxReadBytes() || hasTooManyElements; }
@@ -270,10 +271,11 @@ public final class CommandRun {
     if (isOverLimit()) {
       throw new CommandError(limits.errorOfElements());
     }
+    keyspace.onWork(1, (long) element.name().size() + value.heldBytes());
     return element;
   }
 
-  /** Before a command makes a collection of this size. */
+  /** Before a command copies a collection of this size. */
   public void checkElements(int count) {
     if (count > limits.maxElements()) {
       hasTooManyElements = true;

@@ -71,6 +71,7 @@ public final class OpenString implements Bits.Source {
 
   /** All that is stored. */
   public SparseBytes all() {
+    run.keyspace().onWork(1, length());
     if (!hasSegments()) {
       return SparseBytes.of(root.map(Root::value).orElse(Bytes.EMPTY));
     }

@@ -162,7 +162,7 @@ public record AnyKeys(CommandRun run) {
 
   /** The key counts as a new one, also if it replaces another. */
   void createAnew(KeyName key, Root root, List<KeyElement> elements) {
-    run.checkElements(elements.size());
+    run.input().onStore().accept(elements.size());
     clear(key);
     run.create(key, root).addAll(elements);
   }

@@ -13,9 +13,12 @@ import java.util.List;
 record HyperLogLogs(CommandRun run) {
   private static final String OTHER_STRING = "WRONGTYPE Key is not a valid HyperLogLog string value.";
   private static final String DAMAGED = "INVALIDOBJ Corrupted HLL object detected";
+  /** Decoding and merging the 16,384 registers of one value. */
+  private static final int WORK_OF_SKETCH = 50;
 
   RespValue add(StrongCommand.PfAdd add) {
     var old = run.findString(add.key());
+    run.keyspace().onWork(add.elements().size() / 8);
     var sketch = old.map(HyperLogLogs::read).orElseGet(HyperLogLog::new);
     boolean isChanged = old.isEmpty();
     for (var element : add.elements()) {
@@ -43,6 +46,7 @@ record HyperLogLogs(CommandRun run) {
   }
 
   private HyperLogLog addAll(HyperLogLog union, List<Bytes> keys) {
+    run.keyspace().onWork((long) WORK_OF_SKETCH * keys.size());
     keys.stream().distinct().forEach(key -> run.readString(key).map(HyperLogLogs::read).ifPresent(union::addAll));
     return union;
   }

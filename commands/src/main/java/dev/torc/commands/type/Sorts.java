@@ -22,6 +22,7 @@ public record Sorts(CommandRun run) {
     var elements = run.collection(key, root, type).all().stream()
         .map(element -> type == ValueType.LIST ? element.value() : element.name()).toList();
     var sorting = sort.sorting(type, run.input().isInScript());
+    run.keyspace().onWork(sorting.isSorted() ? elements.size() : 0);
     var sorter = new Sorter(sorting);
     var sorted = sorter.sort(elements, this::value).orElseThrow(() -> new CommandError(Errors.SORT_NUMBERS));
     long gets = sorting.gets().size();

@@ -128,8 +128,10 @@ public record Strings(CommandRun run) {
     var roots = lcs.keys().stream().map(this::readWhole).toList();
     CommandError.unless(roots.stream().flatMap(Optional::stream).allMatch(it -> it.type() == ValueType.STRING),
         LCS_TYPE);
-    return CommonSubsequence.reply(lcs, valueOf(roots.getFirst()), valueOf(roots.getLast()),
-        run.limits().maxValueBytes());
+    var first = valueOf(roots.getFirst());
+    var second = valueOf(roots.getLast());
+    run.keyspace().onWork(Math.min(CommonSubsequence.memoryBytes(first, second), run.limits().maxValueBytes()) >> 10);
+    return CommonSubsequence.reply(lcs, first, second, run.limits().maxValueBytes());
   }
 
   private static Bytes valueOf(Optional<Root> root) {

@@ -161,8 +161,8 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     throw new ConfigException("torc.data", Allowed.quoted(text), "the path of a directory");
   }
 
-  /** For the waits, the run and the commit of a long script. Its dots must still be younger than the grace period. */
-  public long scriptRequestMillis() {
+  /** For the waits, the run and the commit of a long request. Its dots must still be younger than the grace period. */
+  public long longRequestMillis() {
     return Math.min(3 * request.scriptMillis(), reaping.graceMillis() / 2);
   }
 

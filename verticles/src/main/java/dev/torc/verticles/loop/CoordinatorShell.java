@@ -99,7 +99,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     relay = loops;
     number = loops.join(this);
     load = loops.load().new Meter();
-    executor = new ExecutorThread(number, engine, interpreter);
+    executor = new ExecutorThread(number, engine, interpreter,
+        (look, answer) -> LoopTurn.later(context, () -> perform(() -> coordinator.onLook(look, answer, clock.now()))));
     stores.connect(engine);
     coordinator.limitValues(HELD_FOR_FETCHED * fetchedBytes / loops.size());
     coordinator.executor().share(number, loops.size(), fetchedBytes);

@@ -2,14 +2,18 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.config.memory.JavaMemory;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,17 +21,23 @@ import org.slf4j.LoggerFactory;
 /** Runs the rounds of one event loop's executor. Scripts and reads from the disk must not hold up the loop. */
 final class ExecutorThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorThread.class);
+  private static final StoreAnswer UNANSWERED = new StoreAnswer.Failed(StoreAnswer.Cause.LOST,
+      "no replica has answered");
 
   private final RocksEngine engine;
   private final Interpreter interpreter;
+  private final BiConsumer<StoreStep.Look, Consumer<StoreAnswer>> replicas;
   private final ExecutorService thread;
-  /** The executor limits the number of its long scripts. */
+  /** The executor limits the number of its long requests. */
   private final ExecutorService aside;
 
   /** Null before the first round. */
   private volatile Thread started;
 
-  ExecutorThread(int number, RocksEngine engine, Interpreter interpreter) {
+  /** @param replicas passes a look to other nodes, from any thread */
+  ExecutorThread(int number, RocksEngine engine, Interpreter interpreter,
+      BiConsumer<StoreStep.Look, Consumer<StoreAnswer>> replicas) {
+    this.replicas = replicas;
     this.engine = engine;
     this.interpreter = interpreter;
     this.thread = Executors.newSingleThreadExecutor(work -> {
@@ -60,7 +70,9 @@ final class ExecutorThread implements AutoCloseable {
     try {
       engine.ledger().performWaiting();
       long endNanos = SystemClock.nanos() + TimeUnit.MILLISECONDS.toNanos(round.lane().mostMillis());
-      round.run(interpreter, look -> engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
+      round.run(interpreter, look -> round.isRemote(look.key())
+          ? askReplicas(look, round.lane().mostMillis())
+          : engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
           key -> engine.shardOf(key.slot()).isCold(key),
           () -> SystemClock.nanos() - endNanos > 0 || thread.isShutdown());
       return Optional.empty();
@@ -68,6 +80,13 @@ final class ExecutorThread implements AutoCloseable {
       LOG.error("a round of ordered commands ended with an exception, and wrote nothing", fault);
       return Optional.of(fault.toString());
     }
+  }
+
+  /** The event loop of a node that stops gives no answer. */
+  private StoreAnswer askReplicas(StoreStep.Look look, long timeoutMillis) {
+    var answer = new CompletableFuture<StoreAnswer>();
+    replicas.accept(look, answer::complete);
+    return answer.completeOnTimeout(UNANSWERED, timeoutMillis, TimeUnit.MILLISECONDS).join();
   }
 
   @Override

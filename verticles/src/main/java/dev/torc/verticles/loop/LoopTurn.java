@@ -8,8 +8,10 @@ import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -18,11 +20,14 @@ import java.util.random.RandomGenerator;
  * sockets. A turn reads all sockets that are ready, and their requests leave together.
  */
 public final class LoopTurn implements Loop {
+  private static final int ASIDE_THREADS = 2;
 
   private final Context context;
   private final NodeClock clock;
   private final ArrayDeque<Action> tasks = new ArrayDeque<>();
 
+  /** Null before its first use. The admission bounds its queue, and its threads end when they are idle. */
+  private ThreadPoolExecutor aside;
   private boolean scheduled;
   private boolean finishing;
 
@@ -109,6 +114,16 @@ public final class LoopTurn implements Loop {
         schedule();
       }
     }
+  }
+
+  @Override
+  public void aside(Action task) {
+    if (aside == null) {
+      aside = new ThreadPoolExecutor(ASIDE_THREADS, ASIDE_THREADS, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("torc-merged-", 1).factory());
+      aside.allowCoreThreadTimeOut(true);
+    }
+    aside.execute(task::run);
   }
 
   @Override

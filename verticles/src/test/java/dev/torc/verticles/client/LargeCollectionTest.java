@@ -2,6 +2,7 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import java.nio.file.Path;
@@ -61,6 +62,21 @@ class LargeCollectionTest {
     assertThat(client.ask("HLEN hash")).isEqualTo(":" + SIZE);
     assertThat(client.ask("DEL hash")).isEqualTo(":1");
     assertThat(client.ask("HLEN hash")).isEqualTo(":0");
+  }
+
+  /** The result needs pieces, and is computed from a source that keeps changing. */
+  @Test
+  void aLargeStoreSucceedsBesideAWriterOfItsSource() {
+    try (var store = node.connect()) {
+      store.send("ZRANGESTORE part board 0 5999");
+      int writes = 0;
+      while (client.ask("ZCARD part").equals(":0") && writes < SIZE) {
+        assertThat(client.ask("ZADD board 2 late" + writes++)).isEqualTo(":1");
+      }
+      assertThat(store.read()).isEqualTo(":6000");
+      assertThat(client.askAll("ZCARD part", "ZCARD board")).containsExactly(":6000", ":" + (SIZE + writes));
+      assertThat(node.state().events().of(Effect.Event.COMMAND_ASIDE)).isPositive();
+    }
   }
 
   @Test

@@ -12,6 +12,8 @@ import java.util.Optional;
 
 /** What an ordered request does to its keys. */
 public sealed interface Work {
+  /** Its reply is empty. Once replicas keep that, no other work is applied under the same id. From format 5 on. */
+  Work NOTHING = new Program(Bytes.EMPTY);
 
   /** The size of what it carries. */
   long bytes();
@@ -44,10 +46,16 @@ public sealed interface Work {
   /**
    * Shows staged elements in place of the value of the request's key, unless a source has changed.
    *
-   * @param copy present if the elements are those of the only source. Then what has changed there is carried over
+   * @param copy present if the elements are those of the only source. Then what has changed there is carried over. Only
+   *   a node of format 4 sends none
    */
   record Publish(Publication publication, ValueType type, long expiresAtMillis, boolean onlyIfAbsent,
       List<Source> sources, Optional<Copy> copy) implements Work {
+
+    /** The id under which the client's node may have claimed the source. The executor takes that claim over. */
+    public static long claimId(Key from, Key to) {
+      return 31 * HashedKeys.hash(from) + HashedKeys.hash(to);
+    }
 
     /** A key from which the elements were made, as it was read. */
     public record Source(Key key, VersionVector version) {}

@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -45,19 +44,23 @@ import java.util.stream.Stream;
  */
 final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int LEAST_PAGE = 16;
-  /** So many items that the store passes in a search count as one record. */
-  private static final int PASSED_FOR_RECORD = 4;
 
   /** One command deletes no more expired fields. The next one deletes the rest. */
   private static final int MOST_EXPIRED = 50_000;
   private static final long MAX_EXPIRED_BYTES = 8 << 20;
 
-  /** A script that reads or writes more records, or writes more bytes, moves aside. */
-  private static final int SHORT_RECORDS = 2_000;
+  // A program moves aside if it works more, or if one step with its keys and writes would hold up a replica.
+  private static final long SHORT_WORK = 32_000;
+  private static final int SHORT_KEYS = 2_000;
+  static final int SHORT_ELEMENTS = 5_000;
   private static final long SHORT_BYTES = 4 << 20;
-  /**
-   * A long script keeps so many of its first keys, and of its latest ones. It packs the others unless it writes them.
-   */
+
+  /** The work of one read from a store, without its elements. Each call of the keyspace is one more unit. */
+  private static final int WORK_OF_READ = 3;
+  private static final int PASSED_IN_UNIT = 2;
+  private static final int WORK_BETWEEN_CHECKPOINTS = 64;
+
+  /** A run aside keeps so many of its first keys, and of its latest ones. It packs the others unless it writes them. */
   private static final int KEPT_KEYS = 1_000;
 
   // The objects of a key and of a written element, and the hashes of a packed key.
@@ -69,6 +72,9 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final long FREE_SAVED_BYTES = 8 << 20;
 
   private record Savepoint(int undos, long bytes, long elements) {}
+
+  /** What the request had counted when its present program began. */
+  private record Counts(long work, long keys, long elements, long bytes) {}
 
   private final Reads reads;
   private final long nowMillis;
@@ -86,9 +92,10 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private long bytes;
   private long savedBytes;
   private long elements;
-  private long readElements;
-  /** With more {@link #records}, its script is long. Empty before its first script. */
-  private OptionalLong shortRecords = OptionalLong.empty();
+  private long work;
+  private long nextCheckpointWork;
+  private Counts before;
+  private boolean callsScripts;
   private final Deque<KeyName> latest = new ArrayDeque<>(0);
   /** Those that are not in {@link #touched}. */
   private long furtherKeys;
@@ -97,6 +104,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private KeyName lastName;
   private KeyState lastState;
   private Bytes lastNewName = Bytes.EMPTY;
+  /** A command asks for a value several times, and its store reads it once. */
+  private Sibling lastRead;
 
   /**
    * @param leastHlc all dots are above it
@@ -125,7 +134,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     savedBytes = 0;
     elements = 0;
     lastName = null;
-    shortRecords = OptionalLong.empty();
+    callsScripts = false;
+    onProgram();
     savepoint();
   }
 
@@ -147,13 +157,15 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   private KeyState state(KeyName name) {
+    onWork(1);
     if (name.equals(lastName)) {
       return lastState;
     }
     var state = states.get(name);
     if (state == null) {
-      checkpoint(false);
-      state = new KeyState(reads.copy(Key.of(name.database(), name.name())), this, nowMillis, leastHlc);
+      var copy = reads.copy(Key.of(name.database(), name.name()));
+      onWork(WORK_OF_READ, copy.root.heldBytes());
+      state = new KeyState(copy, this, nowMillis, leastHlc);
       states.put(name, state);
     }
     if (state.lastUser != user) {
@@ -189,7 +201,10 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** A value that must be fetched is taken for empty, so that one run finds all that it needs. */
   @Override
   public Bytes read(KeyCopy copy, Bytes id, Sibling omitted) {
-    checkpoint(false);
+    if (!omitted.equals(lastRead)) {
+      lastRead = omitted;
+      onWork(1, omitted.content().payload().size());
+    }
     return reads.whole(copy, id, omitted.content().payload().size())
         .map(whole -> Outlines.valueIn(whole, omitted.dot()).orElseThrow(() -> reads.onTorn(copy.key)))
         .orElse(Bytes.EMPTY);
@@ -260,6 +275,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     var fetched = reads.fetched();
     var page = fetched.page(database, cursor, pattern)
         .orElseThrow(() -> reads.lack(new Need.Keys(database, cursor, pattern, fetched.pages())));
+    onWork((long) page.keys().size() + states.size() / WORK_BETWEEN_CHECKPOINTS);
     var keys = new TreeSet<>(page.keys());
     var from = ScanPoint.ofCursor(cursor);
     for (var state : states.values()) {
@@ -318,6 +334,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** An element that must be fetched is taken for absent, so that one run finds all that it needs. */
   private StoredRecord copied(KeyState state, Bytes id) {
     var known = state.copy.element(id);
+    onWork(known == null ? WORK_OF_READ : 0);
     return known != null
         ? known
         : reads.look(state.copy, new Selected.Ids(List.of(id))).map(seen -> seen.record().element(id))
@@ -331,20 +348,19 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** Empty if the part must be fetched. The need is noted then. */
   private Optional<StoreAnswer.Seen> partIfThere(KeyState state, Selected selected) {
     var known = selected instanceof Selected.Ids ? null : state.copy.page(selected);
-    if (known != null) {
-      return Optional.of(known);
+    var seen = known != null ? Optional.of(known) : reads.look(state.copy, selected);
+    // A whole copy answers each range with all its elements, and most commands take only the first ones.
+    if (seen.isPresent() && (known == null || !state.copy.isWhole())) {
+      onRead(selected, seen.get());
     }
-    checkpoint(false);
-    var seen = reads.look(state.copy, selected);
-    readElements += seen.isPresent() ? work(selected, seen.get()) : 0;
     return seen;
   }
 
-  /** In records. The store passes elements in a search, but not to skip or count them. */
-  private static long work(Selected selected, StoreAnswer.Seen seen) {
+  /** The store passes elements in a search, but not to skip or count them. */
+  private void onRead(Selected selected, StoreAnswer.Seen seen) {
     boolean isSearch = selected instanceof Selected.Range range && range.valueHash().isPresent();
-    return (isSearch ? seen.survey().count() / PASSED_FOR_RECORD : 0) + seen.record().elements().size()
-        + seen.survey().listed().size();
+    onWork(WORK_OF_READ + (isSearch ? seen.survey().count() / PASSED_IN_UNIT : 0) + seen.record().elements().size()
+        + seen.survey().listed().size(), seen.record().heldBytes() + seen.survey().heldBytes());
   }
 
   /** An item that the copy does not know has a new name, so it is not read. */
@@ -518,30 +534,46 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return state(key).tick();
   }
 
-  // ---- Long scripts.
+  // ---- Long requests.
 
   @Override
   public boolean isAside() { return reads.lane().isAside(); }
 
   @Override
   public void onScript() {
-    shortRecords = OptionalLong.of(records() + SHORT_RECORDS);
+    callsScripts = true;
+  }
+
+  boolean callsScripts() {
+    return callsScripts;
+  }
+
+  @Override
+  public void onProgram() {
+    before = new Counts(work, touched.size() + furtherKeys, elements, bytes);
+  }
+
+  @Override
+  public void onWork(long units) {
+    work += units;
+    if (work >= nextCheckpointWork) {
+      nextCheckpointWork = work + WORK_BETWEEN_CHECKPOINTS;
+      checkpoint(false);
+    }
   }
 
   @Override
   public void checkpoint(boolean isLong) {
-    if (shortRecords.isPresent()) {
-      reads.checkpoint(isLong || records() > shortRecords.getAsLong() || bytes > SHORT_BYTES);
-    }
-  }
-
-  private long records() {
-    return writtenRecords() + readElements;
+    long keys = touched.size() + furtherKeys - before.keys;
+    long written = elements - before.elements;
+    // A key with one large value gains nothing from pieces.
+    reads.checkpoint(isLong || work - before.work > SHORT_WORK || keys > SHORT_KEYS || written > SHORT_ELEMENTS
+        || (bytes - before.bytes > SHORT_BYTES && keys + written > 2));
   }
 
   /** Whether one step with all its keys would hold up a replica. */
   boolean isLarge() {
-    return furtherKeys > 0 || elements > KEPT_KEYS || bytes > SHORT_BYTES;
+    return furtherKeys > 0 || elements > SHORT_ELEMENTS || bytes > SHORT_BYTES;
   }
 
   @Override
@@ -601,5 +633,6 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   public void onWritten(long moreBytes, int moreElements) {
     bytes += moreBytes;
     elements += moreElements;
+    work += Math.max(0, moreBytes) >> 10;
   }
 }

@@ -1,12 +1,12 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Outlines;
@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A command on the merged path. It runs on what reads at its level have found, and its writes go out as plain ones. So
@@ -33,6 +35,7 @@ import java.util.function.ToIntFunction;
 public final class MergedRun {
   /** A collection that is replaced more often while it is read is taken as it was found. */
   private static final int MOST_RESTARTS = 3;
+  private static final int PART_ELEMENTS = 1_000;
   private static final Survey NOTHING = new Survey(true, 0, 0, List.of(), Optional.empty(), List.of());
 
   /** What the command has done to one key. */
@@ -46,17 +49,29 @@ public final class MergedRun {
   /** @param replaces whether the elements replace the key, which then gets the expiry */
   public record OfElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, long expiresAtMillis)
       implements
-        Write {}
+        Write {
+    /** Several writes, if one would hold up its replicas. Only the first one replaces the key. */
+    private Stream<Write> parts() {
+      if (writes.size() <= BatchKeyspace.SHORT_ELEMENTS || CollectionState.isIndivisible(type)) {
+        return Stream.of(this);
+      }
+      return IntStream.iterate(0, from -> from < writes.size(), from -> from + PART_ELEMENTS)
+          .mapToObj(
+              from -> new OfElements(key, type, writes.subList(from, Math.min(writes.size(), from + PART_ELEMENTS)),
+                  replaces && from == 0, expiresAtMillis));
+    }
+  }
 
   private final long nowMillis;
   private final long nameSalt;
   private final int format;
-  private final ValueBlocks blocks;
+  private ValueBlocks blocks;
   private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
   private final List<Need> needs = new ArrayList<>();
   private BatchKeyspace keyspace;
   private int restarts;
   private long heldBytes;
+  private boolean isLong;
 
   /** Keys with a value that has changed between its outline and its fetch. They are read again with all values. */
   private final Set<Key> changing = new LinkedHashSet<>(0);
@@ -72,8 +87,14 @@ public final class MergedRun {
     this.nameSalt = nameSalt;
   }
 
-  /** Empty if the command has {@link #needs}. */
+  /** Whether a run was too long for an event loop. It has ended early, and no later run does. */
+  public boolean isLong() {
+    return isLong;
+  }
+
+  /** Empty if the command has {@link #needs}, or has just turned out to be {@linkplain #isLong long}. */
   public <R> Optional<R> run(Function<Keyspace, R> command) {
+    boolean wasLong = isLong;
     needs.clear();
     keyspace = new BatchKeyspace(new Found(), nowMillis, 0, nameSalt);
     keyspace.begin(0, earlier -> {});
@@ -81,7 +102,7 @@ public final class MergedRun {
       var result = command.apply(keyspace);
       return needs.isEmpty() ? Optional.of(result) : Optional.empty();
     } catch (RuntimeException ended) {
-      if (needs.isEmpty()) {
+      if (needs.isEmpty() && isLong == wasLong) {
         throw ended;
       }
       return Optional.empty();
@@ -127,12 +148,7 @@ public final class MergedRun {
     keyspace.states().stream().filter(KeyState::isWritten).map(KeyState::merged).forEach(writes::add);
     writes.sort(Comparator.comparing(write -> write instanceof OfElements it
         && it.writes.stream().allMatch(element -> element.content().isTombstone())));
-    return writes;
-  }
-
-  /** All keys that were read. */
-  public List<Work.Publish.Source> sources() {
-    return copies.values().stream().map(copy -> new Work.Publish.Source(copy.key, copy.root.version())).toList();
+    return writes.stream().flatMap(write -> write instanceof OfElements it ? it.parts() : Stream.of(write)).toList();
   }
 
   /** The writes must get later dots than this, because the names of new items are made from it. */
@@ -175,6 +191,16 @@ public final class MergedRun {
     @Override
     public ValueBlocks blocks() {
       return blocks;
+    }
+
+    @Override
+    public void checkpoint(boolean hasWorkedLong) {
+      if (hasWorkedLong && !isLong) {
+        isLong = true;
+        // The shared ones belong to the event loop.
+        blocks = new ValueBlocks(0);
+        throw new Unavailable();
+      }
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 
-/** Packs the keys of a long script into pieces, each of which a replica handles in a few milliseconds. */
+/** Packs the keys of a long request into pieces, each of which a replica handles in a few milliseconds. */
 public final class PieceWriter {
   private static final int PIECE_BYTES = 48 << 10;
   /** A key that is only read costs one unit, and so does an element. */
@@ -67,7 +67,7 @@ public final class PieceWriter {
     }
   }
 
-  /** @param placed gets each key, and whether it is written, on the thread of the script */
+  /** @param placed gets each key, and whether it is written, on the thread of the round */
   public PieceWriter(BiFunction<Key, Boolean, Place> placed, int anchor) {
     this.placed = placed;
     this.anchor = anchor;

@@ -98,6 +98,7 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
     var difference = root.flatMap(it -> work.copy())
         .flatMap(it -> CopyDifference.of(source, work.type(), it, keyspace));
     difference.ifPresent(it -> to.publish(work, root.get().expiresAtMillis(), it, source.tick()));
+    keyspace.onWritten(0, difference.map(List::size).orElse(0));
     return difference.isPresent();
   }
 

@@ -54,18 +54,23 @@ public final class Round<J> {
       boolean guesses) {}
 
   /** @param keys that it has touched */
-  public record Done<J>(J id, Bytes reply, boolean hasWritten, List<Key> keys) {}
+  public record Done<J>(J id, Bytes reply, boolean hasWritten, List<Key> keys, boolean callsScripts) {}
 
   /**
    * @param needs if there are any, the run does not count
    * @param torn keys that have changed while they were read. If there are any, the run does not count
-   * @param overlong requests that need another {@link Lane}. If there are any, the run does not count
+   * @param overlong the last request, if it needs another {@link Lane}. Its writes are taken back
    * @param packed in place of the keys, if the batch is large
    */
   public record Group<J>(List<Done<J>> jobs, List<KeyResult> keys, List<Need> needs, List<Key> torn, List<J> overlong,
       Packed packed) {
     public boolean counts() {
       return needs.isEmpty() && torn.isEmpty() && overlong.isEmpty();
+    }
+
+    /** The requests before the overlong one. Their keys still include those that it has read. */
+    public Group<J> withoutOverlong() {
+      return new Group<>(jobs.subList(0, jobs.size() - 1), keys, needs, torn, List.of(), packed);
     }
   }
 
@@ -118,7 +123,8 @@ public final class Round<J> {
   }
 
   /**
-   * @param store answers a look at the own store. It has all writes whose {@link BatchStep.End} was sent to it
+   * @param store answers a look at the own store. It has all writes whose {@link BatchStep.End} was sent to it. If the
+   *   key {@link #isRemote}, a replica answers
    * @param isCold whether a look at the key would wait for a slow disk. A request that declares it leaves the round
    * @param isOver whether the time of the lane has passed
    */
@@ -128,7 +134,8 @@ public final class Round<J> {
     var reads = new StoreReads(store, isOver);
     var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
     long bytes = 0;
-    while (done.size() < jobs.size() && (done.isEmpty() || bytes < ENOUGH_BYTES && !isOver.getAsBoolean())) {
+    while (done.size() < jobs.size()
+        && (done.isEmpty() || (overlong.isEmpty() && bytes < ENOUGH_BYTES && !isOver.getAsBoolean()))) {
       int number = done.size();
       var job = jobs.get(number);
       joined[number] = number;
@@ -137,8 +144,8 @@ public final class Round<J> {
       var reply = awaitsDisk(job, isCold, reads) ? Bytes.EMPTY : run(job, interpreter, keyspace, reads);
       var keys = new ArrayList<Key>(keyspace.touched().size());
       keyspace.touched().forEach(state -> keys.add(state.copy.key));
-      done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys));
-      bytes += job.work instanceof Work.Publish ? ENOUGH_BYTES : keyspace.writtenBytes() + reply.size();
+      done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys, keyspace.callsScripts()));
+      bytes += keyspace.writtenBytes() + reply.size();
     }
     groups = lane.pieces().isPresent() && keyspace.isLarge()
         ? List.of(packed(keyspace, lane.pieces().get()))
@@ -162,6 +169,7 @@ public final class Round<J> {
       }
       reads.guesses = job.guesses;
       var reply = switch (job.work) {
+        case Work.Program it when it.equals(Work.NOTHING) -> Bytes.EMPTY;
         case Work.Program it -> interpreter.run(it.encoded(), keyspace, setting.nowMillis, job.mostBytes);
         case Work.Publish it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
         case Work.OnRecord it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
@@ -183,11 +191,20 @@ public final class Round<J> {
   /** A run without these keys would be wasted. */
   private boolean lacksDeclaredKeys(Job<J> job, BatchKeyspace keyspace) {
     for (var key : job.keys) {
-      if (!setting.isLocal.test(key) && !job.fetched.copies().containsKey(key) && cache.find(key) == null) {
+      if (!isReadAtOnce(key) && !job.fetched.copies().containsKey(key) && cache.find(key) == null) {
         keyspace.state(key);
       }
     }
     return needs.containsKey(done.size());
+  }
+
+  private boolean isReadAtOnce(Key key) {
+    return lane.awaitsReplicas() || setting.isLocal.test(key);
+  }
+
+  /** Whether another node must answer a look of this round. */
+  public boolean isRemote(Key key) {
+    return lane.awaitsReplicas() && !setting.isLocal.test(key);
   }
 
   private boolean isTainted(int number) {
@@ -239,7 +256,7 @@ public final class Round<J> {
       ofJob.add(group);
       group.jobs.add(done.get(i));
     }
-    needs.forEach((number, lacked) -> ofJob.get(number).needs.addAll(lacked));
+    needs.forEach((number, lacked) -> ofJob.get(number).needs.addAll(Need.together(lacked)));
     torn.forEach((number, keys) -> ofJob.get(number).torn.addAll(keys));
     overlong.forEach(number -> ofJob.get(number).overlong.add(jobs.get(number).id));
     keyspace.states().forEach(state -> ofJob.get(state.lastUser).keys.add(state.result(setting.rankLagMillis)));
@@ -314,7 +331,7 @@ public final class Round<J> {
 
     private KeyCopy find(Key key) {
       var known = fetched.copies().get(key);
-      known = known == null && setting.isLocal.test(key) ? local.copy(key).orElse(null) : known;
+      known = known == null && isReadAtOnce(key) ? local.copy(key).orElse(null) : known;
       known = known == null ? cache.find(key) : known;
       if (known == null && guesses && !setting.isLocal.test(key)) {
         return new KeyCopy(key, KeyCopy.Origin.REMOTE, StoredRecord.EMPTY, Summary.NONE);

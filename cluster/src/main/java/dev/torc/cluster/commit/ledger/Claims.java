@@ -40,6 +40,17 @@ final class Claims {
             && it.claim.keys().contains(key));
   }
 
+  /** Whether the oldest claim of the key is that of another executor. */
+  boolean isOfOther(int executor, Key key, Moment now) {
+    for (int i = 0; i < held.size(); i++) {
+      var it = held.get(i);
+      if (it.untilMillis > now.steadyMillis() && it.claim.keys().contains(key)) {
+        return it.claim.executor() != executor;
+      }
+    }
+    return false;
+  }
+
   /** Whether another executor claims the key, for an older request than any for which this one has a claim. */
   boolean keepFrom(int executor, Key key, Moment now) {
     for (int i = 0; i < held.size(); i++) {

@@ -171,6 +171,10 @@ public final class KeyLocks {
     return !batches(key).isEmpty();
   }
 
+  boolean isLockedForWrite(Key key) {
+    return locks.get(key) instanceof Lock lock && !lock.isShared();
+  }
+
   /** Whether no lock is in the way of a batch that uses the key like this. */
   boolean isFreeFor(KeyPart part) {
     var lock = locks.get(part.key());

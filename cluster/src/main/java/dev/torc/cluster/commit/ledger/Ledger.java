@@ -295,10 +295,7 @@ public final class Ledger<T> {
       case BatchStep.Check check -> voting.check(check, reply, now);
       case BatchStep.PrepareStaged it -> voting.vote(it.prepare(), it.pieces(), reply, now);
       case BatchStep.Stage piece -> reply.accept(voting.stage(piece, now));
-      case BatchStep.LongClaim(var claim) -> {
-        voting.claimForLong(claim, now);
-        reply.accept(CONFIRMED);
-      }
+      case BatchStep.LongClaim(var claim) -> reply.accept(voting.claimForLong(claim, now));
       case BatchStep.Claim claim -> {
         voting.claim(claim, now);
         reply.accept(CONFIRMED);

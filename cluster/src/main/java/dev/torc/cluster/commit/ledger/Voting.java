@@ -79,9 +79,18 @@ final class Voting {
     claims.put(claim, now);
   }
 
-  void claimForLong(BatchStep.Claim claim, Moment now) {
+  StoreAnswer claimForLong(BatchStep.Claim claim, Moment now) {
     longClaims.put(claim, now);
-    claim.keys().forEach(key -> locks.onContended(key, now));
+    var conflicts = new ArrayList<Conflict>(0);
+    for (var key : claim.keys()) {
+      locks.onContended(key, now);
+      if (!locks.wideBatches(key).isEmpty() || longClaims.isOfOther(claim.executor(), key, now)) {
+        conflicts.add(new Conflict(key, Conflict.Kind.LONG, key.slot()));
+      } else if (locks.isLockedForWrite(key)) {
+        conflicts.add(new Conflict(key, Conflict.Kind.BUSY, key.slot()));
+      }
+    }
+    return conflicts.isEmpty() ? CONFIRMED : new BatchAnswer.Conflicting(conflicts);
   }
 
   void vote(BatchStep.Prepare prepare, int pieces, Consumer<StoreAnswer> reply, Moment now) {
@@ -260,7 +269,7 @@ final class Voting {
       var part = parts.get(i);
       var wide = locks.wideBatches(part.key());
       if (wide.size() > (wide.contains(batch) ? 1 : 0)
-          || (part.isWritten() && longClaims.keepFrom(executor, part.key(), now))) {
+          || (part.isWritten() && longClaims.isOfOther(executor, part.key(), now))) {
         conflicts.add(new Conflict(part.key(), Conflict.Kind.LONG, part.anchor()));
       } else if (!locks.isFreeFor(part) || (part.isWritten() && claims.keepFrom(executor, part.key(), now)
           && !longClaims.hasAny(executor, part.key(), now))) {

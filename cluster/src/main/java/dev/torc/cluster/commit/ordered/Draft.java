@@ -66,6 +66,8 @@ final class Draft {
       distinct.add(placeOf.getLast());
       bytes += parts.getLast().bytes() + Executor.BYTES_OF_A_KEY * (1L + key.writes().elements().size());
     }
+    // Replicas write each piece twice.
+    pieces.forEach(piece -> bytes += 2L * piece.parts().size());
     places.addAll(pieces.isEmpty() ? distinct : group.packed().places());
     for (int i = 0; i < places.size() && !places.getFirst().nodes().contains(self); i++) {
       Collections.swap(places, 0, i);
@@ -84,7 +86,7 @@ final class Draft {
     return !pieces.isEmpty();
   }
 
-  /** Whether it is of a long script. Its keys and its memory then concern no other request. */
+  /** Whether it has run aside. Its lane then accounts for its keys and its memory. */
   boolean isAside() {
     return jobs.getFirst().id().isAside;
   }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
+import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.commit.execution.Fetched;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
@@ -24,11 +25,13 @@ import java.util.stream.Stream;
  * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
  */
 final class Execution extends CompositeCoordination {
-  /** A request whose former executor was lost may have ended that node. So it gets little memory on this one. */
+  /** A request that has lost two executors may have ended these nodes. So it gets little memory on this one. */
   private static final long BYTES_AFTER_LOSS = 4 << 20;
   /** More than any request gets time for. */
   private static final long ANY_BYTES = 1L << 40;
   private static final long LONGEST_PAUSE_MILLIS = 100;
+  /** A request that has waited so long for a long one asks for the time of long work. */
+  private static final long SHORT_WAIT_MILLIS = 200;
 
   private static final int MOST_CLAIMED = 64;
   private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
@@ -79,11 +82,15 @@ final class Execution extends CompositeCoordination {
   /** Whether its last batch has found replicas that differ, and their repair has not ended. */
   boolean awaitsRepair;
 
-  /** Whether it is among the {@link LongScripts}. */
+  /** Whether it is among the {@link LongRequests}. */
   boolean isAside;
+  boolean callsScripts;
 
-  /** Whether it has waited for such a script. Another executor would do the same. */
-  private boolean hasMetLongScript;
+  /** Whether it reads more from other nodes than it may keep. Its lane then waits for each read. */
+  boolean awaitsReplicas;
+
+  /** Whether it has waited for a long request. Another executor would do the same. */
+  private boolean hasMetLongWork;
 
   /** The keys at which its runs aside were overtaken, the latest first. */
   List<Key> contested = List.of();
@@ -91,7 +98,7 @@ final class Execution extends CompositeCoordination {
   /** The keys of its last run whose level of writes is above a majority. */
   Map<Key, CommitLevel> writeLevels = Collections.emptyMap();
 
-  /** Includes the levels of all keys that a long script has packed. Only a round of this request writes it. */
+  /** Includes the levels of all keys that a run aside has packed. Only a round of this request writes it. */
   CommitLevel packedLevel = CommitLevel.MAJORITY;
 
   /** The keys that it has gathered at their levels of reads. */
@@ -120,6 +127,7 @@ final class Execution extends CompositeCoordination {
     this.request = request;
     this.executor = executor;
     this.keys = request.keys();
+    this.isAside = request.work() instanceof Work.Publish;
   }
 
   /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
@@ -135,6 +143,16 @@ final class Execution extends CompositeCoordination {
   /** Whether its client's node may send it again with a later deadline. */
   boolean mayTakeLonger() {
     return request.mayTakeLonger() && !mayBeApplied;
+  }
+
+  /** Whether it has only its first time, and can get that of long work. */
+  boolean isOnTrial() {
+    return mayTakeLonger() || (request.extension() == Request.Extension.FIRST && !mayBeApplied);
+  }
+
+  /** How long its next run aside may take. A trial leaves time for the commit, and its work may be lost. */
+  long asideMillis(EventContext context) {
+    return isOnTrial() ? Math.min(context.config().timeoutMillis(), leftMillis(context)) / 4 : leftMillis(context);
   }
 
   Round.Job<Execution> job() {
@@ -189,11 +207,17 @@ final class Execution extends CompositeCoordination {
     executor.tellReplicas(claimed, claim, context);
   }
 
-  /** It waits for a long script, or for a lane. */
+  /**
+   * It waits for a long request, or for a lane. It keeps two thirds of its time for itself, however long that takes.
+   */
   void onLongWait(EventContext context) {
-    hasMetLongScript = true;
-    if (mayTakeLonger() && ageMillis(context) > LongScripts.TRIAL_MILLIS) {
-      onRanTooLong(context);
+    hasMetLongWork = true;
+    boolean needsTime = isOnTrial()
+        ? ageMillis(context) > SHORT_WAIT_MILLIS
+        : request.extension() == Request.Extension.FURTHER && !mayBeApplied
+            && ageMillis(context) > request.leftMillis() / 3;
+    if (needsTime && stage != Stage.IN_BATCH) {
+      answer(Outcome.LacksTime.FOR_LONG_WORK, context);
     }
   }
 
@@ -300,7 +324,7 @@ final class Execution extends CompositeCoordination {
     long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis), request.leftMillis() - timeoutMillis);
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
     return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
-        && !hasMetLongScript;
+        && !hasMetLongWork;
   }
 
   /** Whether the replicas that were not silent for so long are too few. */
@@ -401,7 +425,7 @@ final class Execution extends CompositeCoordination {
   public void onTimeout(EventContext context) {
     boolean hasRunLong = stage == Stage.UNDER_WAY && trouble == null && failures == 0
         && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2;
-    if (hasRunLong || isAside || hasMetLongScript) {
+    if (hasRunLong || isAside || hasMetLongWork) {
       onRanTooLong(context);
       return;
     }
@@ -421,10 +445,12 @@ final class Execution extends CompositeCoordination {
 
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
   void onRanTooLong(EventContext context) {
-    if (mayTakeLonger() && stage != Stage.IN_BATCH) {
-      answer(isAside || hasMetLongScript ? Outcome.LacksTime.FOR_SCRIPT : new Outcome.LacksTime(ANY_BYTES), context);
+    if ((isAside || hasMetLongWork) && isOnTrial() && stage != Stage.IN_BATCH) {
+      answer(Outcome.LacksTime.FOR_LONG_WORK, context);
+    } else if (mayTakeLonger() && stage != Stage.IN_BATCH) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
     } else {
-      if (isAside && !request.mayTakeLonger()) {
+      if (isAside && callsScripts && !request.mayTakeLonger()) {
         context.announce(Effect.Event.SCRIPT_OVERDUE);
       }
       refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),

@@ -20,12 +20,14 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Outlines;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -49,7 +52,7 @@ import java.util.stream.Stream;
  * because that costs less. If it fails, each group tries alone.
  *
  * <p>
- * <b>A long script</b> leaves its round, and runs on another thread: {@link LongScripts}.
+ * <b>A long request</b> leaves its round, and runs on another thread: {@link LongRequests}.
  */
 public final class Executor {
 
@@ -64,7 +67,9 @@ public final class Executor {
   private static final long MOST_COMBINED_BYTES = 256 << 10;
   /** A long script may fetch so many times as much as another request. */
   private static final int FETCHES_ASIDE = 2;
-  private static final long LEAST_PATIENCE_MILLIS = BatchHeader.LEAST_PATIENCE_MILLIS;
+  /** A node whose requests may fetch less has one lane of each kind for commands, and not two. */
+  private static final long BYTES_FOR_TWO_LANES = 32 << 20;
+  private static final StoreAnswer UNSEEN = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "no replica has answered");
 
   /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
   static final int QUICK_FAILURES = 2;
@@ -72,7 +77,7 @@ public final class Executor {
   final Retries retries;
   final Voters voters = new Voters();
   final Headers headers = new Headers();
-  private final LongScripts longScripts = new LongScripts(this);
+  private final LongRequests longRequests = new LongRequests(this);
   private final Routes routes = new Routes();
   final AbsenceGuess absence = new AbsenceGuess();
   private final CopyCache cache = new CopyCache();
@@ -80,7 +85,7 @@ public final class Executor {
   private int number;
   private int count = 1;
   private long mostFetchedBytes = 64 << 20;
-  private long scriptRequestMillis;
+  private long longRequestMillis;
   private long nextId;
   private long fenceMillis;
 
@@ -93,7 +98,8 @@ public final class Executor {
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
 
-  private boolean hasNewsAside;
+  /** Whether a request has come back with more time, and must get its old place. */
+  private boolean isUnsorted;
   /** A read shares no batch, so it does not wait for a place in the window. */
   private boolean hasNewReads;
 
@@ -121,15 +127,16 @@ public final class Executor {
     count = executors;
     mostFetchedBytes = fetchedBytes;
     cache.limitBlocks(ValueBlocks.shareOf(fetchedBytes, executors));
+    longRequests.limitCommands(fetchedBytes < BYTES_FOR_TWO_LANES ? 1 : 2);
   }
 
-  /** @param millis the time of a request that runs a long script or waits for one */
-  public void allowForScripts(long millis) {
-    scriptRequestMillis = millis;
+  /** @param millis the time of a request that is long, or waits for a long one */
+  public void allowForLongWork(long millis) {
+    longRequestMillis = millis;
   }
 
-  long scriptRequestMillis() {
-    return scriptRequestMillis;
+  long longRequestMillis() {
+    return longRequestMillis;
   }
 
   public BatchWindow window() {
@@ -199,15 +206,26 @@ public final class Executor {
     if (execution.gathers(context)) {
       return;
     }
+    if (execution.isAside) {
+      longRequests.add(execution);
+      return;
+    }
     waiting.add(execution);
+    isUnsorted |= execution.request.extension() == Request.Extension.FURTHER;
     hasNews = true;
     hasNewReads |= execution.request.onlyReads();
   }
 
   void onAnswered(Execution execution, EventContext context) {
-    longScripts.onAnswered(execution, context);
-    hasNews |= execution.isAside;
+    if (execution.isAside) {
+      longRequests.onAnswered(execution, context);
+    }
     byId.remove(execution.request.id(), execution);
+  }
+
+  /** A long request holds its keys no longer. */
+  void onKeysFreed() {
+    hasNews = true;
   }
 
   /** The requests run again, before those that wait. */
@@ -216,8 +234,7 @@ public final class Executor {
       if (execution.stage != Execution.Stage.ANSWERED) {
         execution.stage = Execution.Stage.UNDER_WAY;
         if (execution.isAside) {
-          longScripts.add(execution);
-          hasNewsAside = true;
+          longRequests.add(execution);
         } else {
           waiting.addFirst(execution);
           hasNews = true;
@@ -228,19 +245,23 @@ public final class Executor {
 
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
-    return hasNewsAside || (hasNews && round == null && heldBytes < MOST_OPEN_BYTES
-        && !waiting.isEmpty() && (hasNewReads || !window.holdsBack(waiting.size())));
+    return longRequests.hasNews() || wantsShortRound();
+  }
+
+  private boolean wantsShortRound() {
+    return hasNews && round == null && heldBytes < MOST_OPEN_BYTES && !waiting.isEmpty()
+        && (hasNewReads || !window.holdsBack(waiting.size()));
   }
 
   public void onTick(EventContext context) {
-    hasNewsAside |= longScripts.onTick(Math.min(2 * headers.voteMillis(), LEAST_PATIENCE_MILLIS), context);
-    if (!longScripts.keys().isEmpty()) {
-      waiting.stream().filter(it -> hasAny(longScripts.keys(), it.keys)).toList().forEach(it -> it.onLongWait(context));
+    longRequests.onTick(context);
+    if (longRequests.holdsKeys()) {
+      waiting.stream().filter(it -> longRequests.keepsFrom(it, it.keys)).toList().forEach(it -> it.onLongWait(context));
     }
     if (context.values().hasWaiters()) {
       // The holder of a key may wait for this memory.
       waiting.stream().filter(it -> it.fetched.bytes() > Outlines.LARGE_BYTES
-          && (hasAny(held, it.keys) || hasAny(longScripts.keys(), it.keys))).forEach(it -> it.forgetFetched(context));
+          && (hasAny(held, it.keys) || longRequests.keepsFrom(it, it.keys))).forEach(it -> it.forgetFetched(context));
     }
     window.onTick();
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
@@ -256,28 +277,38 @@ public final class Executor {
    * Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve.
    */
   public Optional<Round<?>> beginRound(EventContext context) {
-    var script = longScripts.next(keys -> !hasAny(held, keys), context);
-    hasNewsAside = script.isPresent();
-    return script.isPresent() ? Optional.of(roundAside(script.get(), context)) : shortRound(context);
+    var aside = longRequests.next(key -> !held.contains(key), context);
+    return aside.isPresent() ? Optional.of(roundAside(aside.get(), context)) : shortRound(context);
   }
 
-  private Round<Execution> roundAside(Execution script, EventContext context) {
-    var levels = KeyLevels.of(script.request, context);
-    var declared = new LinkedHashSet<>(script.keys);
-    script.packedLevel = CommitLevel.MAJORITY;
+  private Round<Execution> roundAside(Execution execution, EventContext context) {
+    var levels = KeyLevels.of(execution.request, context);
+    var declared = new LinkedHashSet<>(execution.keys);
+    execution.packedLevel = CommitLevel.MAJORITY;
     var pieces = Optional.of(new PieceWriter((key, isWritten) -> {
-      script.packedLevel = script.packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
+      execution.packedLevel = execution.packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
           .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
       return place(key, levels.requirements().replicas(key), levels.ring());
-    }, script.request.anchor()));
-    return new Round<>(List.of(script.job()), setting(context), new CopyCache(),
-        new Lane(true, script.mayTakeLonger() ? LongScripts.TRIAL_MILLIS : script.leftMillis(context), pieces));
+    }, execution.request.anchor()));
+    return new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
+        new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas));
+  }
+
+  /** Reads a {@linkplain Round#isRemote remote} key for a round that waits for the answer. */
+  public void look(StoreStep.Look look, Consumer<StoreAnswer> answer, EventContext context) {
+    context.open(new ReplicaLook(look, look.outlineAboveBytes() == Outlines.WHOLE ? Outlines.PIECE_BYTES : 0, this,
+        later -> Optional.empty(), (seen, later) -> answer.accept(seen.isPresent() ? seen.get() : UNSEEN)));
   }
 
   private Optional<Round<?>> shortRound(EventContext context) {
     boolean isOfReads = hasNewReads && window.holdsBack(waiting.size());
-    if (!wantsRound()) {
+    if (!wantsShortRound()) {
       return Optional.empty();
+    }
+    if (isUnsorted) {
+      isUnsorted = false;
+      waiting = new ArrayDeque<>(
+          waiting.stream().sorted(Comparator.comparingLong(it -> it.request.sinceMillis())).toList());
     }
     hasNewReads = false;
     var jobs = takeFree(isOfReads, context);
@@ -297,7 +328,7 @@ public final class Executor {
         continue;
       }
       var keys = execution.keys;
-      if (hasAny(longScripts.keys(), keys)) {
+      if (longRequests.keepsFrom(execution, keys)) {
         left.add(execution);
       } else if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
           || (onlyReads && !execution.request.onlyReads())
@@ -354,6 +385,7 @@ public final class Executor {
       }
     }
     hasNews = true;
+    longRequests.onKeysFreed();
   }
 
   // ---- After a round.
@@ -387,16 +419,27 @@ public final class Executor {
       var execution = job.id();
       executions.add(execution);
       isStale |= !onRan(job, context);
-      execution.keys = group.counts()
+      execution.callsScripts |= job.callsScripts();
+      execution.keys = group.needs().isEmpty() && group.torn().isEmpty() && !group.overlong().contains(execution)
           ? job.keys()
           : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();
     }
     if (isStale) {
       executions.forEach(it -> it.forgetFetched(context));
       repeat(executions);
-    } else if (!group.overlong().isEmpty()) {
-      moveAside(group.overlong().getFirst(), executions, context);
-    } else if (group.keys().isEmpty() && group.counts() && group.packed().pieces().isEmpty()) {
+    } else if (group.overlong().isEmpty()) {
+      goOn(group, executions, drafts, context);
+    } else {
+      moveAside(executions.removeLast(), context);
+      if (!executions.isEmpty()) {
+        goOn(group.withoutOverlong(), executions, drafts, context);
+      }
+    }
+  }
+
+  private void goOn(Round.Group<Execution> group, List<Execution> executions, List<Draft> drafts,
+      EventContext context) {
+    if (group.keys().isEmpty() && group.counts() && group.packed().pieces().isEmpty()) {
       group.jobs().forEach(job -> job.id().answer(new Outcome.Executed(job.reply(), List.of(), true, 0), context));
     } else if (refusesAny(group, context)) {
       repeat(executions);
@@ -428,23 +471,23 @@ public final class Executor {
   /** Returns whether the run is worth a vote. */
   private boolean onRan(Round.Done<Execution> job, EventContext context) {
     if (job.id().isAside) {
-      return longScripts.onRan(job.id(), context);
+      return longRequests.onRan(job.id(), context);
     }
     job.id().onRan(roundBegunMillis, context.now().steadyMillis());
     return job.id().stage != Execution.Stage.ANSWERED && !hasAny(held, job.keys())
         && !hasAny(releasedInRound, job.keys())
-        && !hasAny(longScripts.keys(), job.keys());
+        && !longRequests.keepsFrom(job.id(), job.keys());
   }
 
   /** What was fetched belongs to the executor's own thread. */
-  private void moveAside(Execution script, List<Execution> group, EventContext context) {
-    if (script.isAside) {
-      script.onRanTooLong(context);
+  private void moveAside(Execution execution, EventContext context) {
+    if (execution.isAside) {
+      execution.onRanTooLong(context);
     } else {
-      context.announce(Effect.Event.SCRIPT_ASIDE);
-      script.isAside = true;
-      group.forEach(it -> it.forgetFetched(context));
-      repeat(group);
+      context.announce(execution.callsScripts ? Effect.Event.SCRIPT_ASIDE : Effect.Event.COMMAND_ASIDE);
+      execution.isAside = true;
+      execution.forgetFetched(context);
+      repeat(List.of(execution));
     }
   }
 
@@ -452,7 +495,7 @@ public final class Executor {
   private static boolean lacksTime(Draft draft, EventContext context) {
     long millis = ByteTime.millis(draft.bytes);
     var execution = draft.jobs.getLast().id();
-    if (!draft.pieces.isEmpty() && execution.mayTakeLonger()) {
+    if (!draft.pieces.isEmpty() && execution.isOnTrial() && millis > execution.leftMillis(context) / 3) {
       execution.onRanTooLong(context);
       return true;
     }
@@ -514,7 +557,7 @@ public final class Executor {
     executions.subList(1, executions.size()).forEach(context.values()::release);
     long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
     context.open(new FetchCoordination(group.needs(), executions.getFirst(),
-        (isAside ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
+        (isAside && executions.getFirst().callsScripts ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
         left, (failure, later) -> {
           release(keys);
           for (var execution : executions) {
@@ -532,10 +575,14 @@ public final class Executor {
         }));
   }
 
-  /** The limit holds for one request. So the requests of a group try alone first. */
+  /** The limit holds for one request. So the requests of a group try alone first. A listing of keys is always kept. */
   private void onTooLarge(List<Execution> group, Outcome.Refused refusal, EventContext context) {
-    if (!group.getFirst().sharesFetched || group.getFirst().runsAlone) {
-      group.getFirst().refuse(refusal, context);
+    var first = group.getFirst();
+    if (first.awaitsReplicas) {
+      first.refuse(refusal, context);
+    } else if (!first.sharesFetched || first.runsAlone) {
+      first.awaitsReplicas = true;
+      first.isAside = true;
     }
     for (var execution : group) {
       execution.forgetFetched(context);

@@ -5,7 +5,6 @@ import dev.torc.cluster.commit.execution.Need;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
@@ -100,7 +99,9 @@ final class FetchCoordination extends CompositeCoordination {
       switch (asked.getLast()) {
         case Need.Look look -> {
           openValueBytes += look.valueBytes();
-          context.open(new Look(look));
+          context.open(new ReplicaLook(new StoreStep.Look(look.key(), look.selected(), threshold(look)),
+              look.valueBytes(), executor, later -> later.isOpen(this) ? Optional.of(holder(later)) : Optional.empty(),
+              (seen, later) -> seen.ifPresentOrElse(it -> onSeen(look, it, later), () -> onUnseen(look, later))));
         }
         case Need.Load load -> context.open(new Load(load.key()));
         case Need.Keys keys -> context.open(
@@ -121,7 +122,7 @@ final class FetchCoordination extends CompositeCoordination {
         : level;
   }
 
-  /** A long script has limits of its own for what it has fetched before. */
+  /** A request that runs aside has limits of its own for what it has fetched before. */
   private boolean hasRoomFor(Need need, EventContext context) {
     long next = need instanceof Need.Look look ? look.valueBytes() : 0;
     return openValueBytes < Outlines.PIECE_BYTES
@@ -178,6 +179,15 @@ final class FetchCoordination extends CompositeCoordination {
           .ifPresent(next -> waiting.add(new Need.Look(look.key(), next, look.pagesAhead() - 1)));
     }
     start(context);
+  }
+
+  private void onUnseen(Need.Look look, EventContext context) {
+    if (unneeded.containsKey(look)) {
+      open--;
+      skipUnneeded(context);
+    } else {
+      finish(Optional.of(unanswered()), context);
+    }
   }
 
   private void skipUnneeded(EventContext context) {
@@ -239,75 +249,6 @@ final class FetchCoordination extends CompositeCoordination {
       open--;
       into.onLoaded(key);
       FetchCoordination.this.start(context);
-    }
-  }
-
-  /** Asks one replica after the other for a part of a key. */
-  private final class Look extends Coordination {
-    private final Need.Look look;
-    private ReplicaOrder order;
-    private int next;
-
-    private Look(Need.Look look) {
-      super(new ReplyTarget.None());
-      this.look = look;
-    }
-
-    @Override
-    public void start(EventContext context) {
-      var replicas = executor.place(look.key(), context).nodes().owned();
-      order = ReplicaOrder.of(replicas, context);
-      order = replicas.contains(context.self()) && executor.retries.behind().contains(look.key(), context.now())
-          ? order.selfLast(context)
-          : order;
-      onLate(context);
-    }
-
-    @Override
-    public void onLate(EventContext context) {
-      if (next < order.live()) {
-        context.lateAfter(this, hedgeMillis(order.at(next), look.valueBytes(), context));
-        ask(order.at(next++), context);
-      } else if (openCalls() == 0) {
-        onTimeout(context);
-      }
-    }
-
-    private void ask(NodeId replica, EventContext context) {
-      context.ask(this, replica, new StoreStep.Look(look.key(), look.selected(), threshold(look)));
-    }
-
-    @Override
-    public Coordination holder(EventContext context) {
-      return context.isOpen(FetchCoordination.this) ? FetchCoordination.this.holder(context) : this;
-    }
-
-    @Override
-    public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-      if (answer instanceof StoreAnswer.Seen seen) {
-        context.end(this);
-        onSeen(look, seen, context);
-      } else if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
-        ask(replica, context);
-      } else {
-        onLate(context);
-      }
-    }
-
-    @Override
-    public void onFailure(NodeId replica, Failure failure, EventContext context) {
-      onLate(context);
-    }
-
-    @Override
-    public void onTimeout(EventContext context) {
-      context.end(this);
-      if (unneeded.containsKey(look)) {
-        open--;
-        skipUnneeded(context);
-      } else {
-        FetchCoordination.this.finish(Optional.of(unanswered()), context);
-      }
     }
   }
 }

@@ -24,9 +24,12 @@ final class Headers {
       keep = Math.max(keep, job.id().request.deadlineMillis());
     }
     long networkMillis = 2 * context.estimates().farthestMillis(voters);
-    long patience = draft.pieces.isEmpty()
-        ? Math.max(LEAST_PATIENCE_MILLIS + networkMillis, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4
-        : StagingCoordination.SILENT_MILLIS + networkMillis;
+    long patience = Math.max(LEAST_PATIENCE_MILLIS + networkMillis, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4;
+    if (!draft.pieces.isEmpty()) {
+      // A request with little time must outlast a silent voter.
+      patience = Math.clamp(draft.leftMillis(context) / 6, LEAST_PATIENCE_MILLIS, StagingCoordination.SILENT_MILLIS)
+          + networkMillis;
+    }
     patience <<= Math.clamp(draft.failures() - Executor.QUICK_FAILURES, 0, 2);
     return new BatchHeader(id, context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1), deadline,
         keep, patience, draft.places, voters);

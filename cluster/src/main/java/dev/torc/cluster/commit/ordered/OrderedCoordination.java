@@ -38,7 +38,8 @@ import java.util.stream.Stream;
  *
  * <p>
  * <b>One deadline.</b> It is fixed at the start, and leaves time for a second executor. Only long work earns a later
- * one. The request then gets a new id, because replicas keep a reply until the deadline of its id.
+ * one, and so does each wait for it. The request then gets a new id, because replicas keep a reply until the deadline
+ * of its id. If a lost executor may still apply the old id, the node first commits {@link Work#NOTHING} under it.
  *
  * <p>
  * <b>Exactly once.</b> If the executor is lost or silent, the request goes to the next replica under the same id. The
@@ -78,8 +79,13 @@ public final class OrderedCoordination extends Coordination {
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
   private boolean wasGivenBack;
-  /** Whether it runs a long script, or waits for one. */
+  /** Whether it is long, or waits for a long request. */
   private boolean isLong;
+  private boolean staysHere;
+  /** Whether its sends only use up its id. */
+  private boolean isVoiding;
+  private int losses;
+  private long sinceMillis;
   private Request.Sending sending = Request.Sending.FIRST;
   private final List<NodeId> passedOver = new ArrayList<>(0);
 
@@ -108,9 +114,10 @@ public final class OrderedCoordination extends Coordination {
   }
 
   public static OrderedCoordination of(Request.Ordered asked, Executor own, ReplyTarget target) {
-    return new OrderedCoordination(asked.keys(), new Work.Program(asked.program()), asked.levels(),
-        asked.timeoutMillis(), asked.onlyReads(),
-        asked.wantsVersions(), outcome -> outcome, own, target);
+    var coordination = new OrderedCoordination(asked.keys(), new Work.Program(asked.program()), asked.levels(),
+        asked.timeoutMillis(), asked.onlyReads(), asked.wantsVersions(), outcome -> outcome, own, target);
+    coordination.staysHere = asked.staysHere();
+    return coordination;
   }
 
   public static Coordination of(Request.Read read, Executor own, ReplyTarget target) {
@@ -156,7 +163,7 @@ public final class OrderedCoordination extends Coordination {
       default -> throw new IllegalArgumentException("it is not ordered: " + once.request());
     };
     coordination.once = once;
-    coordination.sending = once.sending();
+    coordination.sending = once.sending().isAgain() ? Request.Sending.AGAIN : once.sending();
     return coordination;
   }
 
@@ -197,8 +204,15 @@ public final class OrderedCoordination extends Coordination {
     }
     allowForBytes(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), context.config());
     takeId(context);
+    sinceMillis = context.now().wallMillis();
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
+    if (staysHere) {
+      isNearby = true;
+      executor = context.self();
+      prolong(Outcome.LacksTime.FOR_LONG_WORK, context);
+      return;
+    }
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
     if (sending.isAgain()
         || (!keys.isEmpty() && (noted.isPresent()
@@ -285,9 +299,11 @@ public final class OrderedCoordination extends Coordination {
     long left = Math.min(leftMillis(context),
         (once == null ? untilMillis : deadlineMillis) - context.now().wallMillis());
     mayBeGivenBack = !isLong && passedOver.isEmpty() && isAtMajority && !executor.equals(context.self());
-    var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
-        isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
-        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, chosen, mayBeGivenBack, passing(context));
+    var request = new Request.Execute(requestId, deadlineMillis, isVoiding ? voidKeys() : keys,
+        isVoiding ? Work.NOTHING : work, onlyReads, wantsVersions, anchor, isNearby ? Request.Sending.NEARBY : sending,
+        Math.max(1, left - left / MARGIN_PARTS), !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0,
+        chosen, mayBeGivenBack, passing(context), extension(context),
+        context.format() > Format.FOURTH ? sinceMillis : deadlineMillis);
     sentMillis = context.now().steadyMillis();
     if (sends++ == 0) {
       firstSentMillis = sentMillis;
@@ -303,6 +319,23 @@ public final class OrderedCoordination extends Coordination {
       watch = new ExecutorWatch(this, request, executor,
           isLong ? StagingCoordination.SILENT_MILLIS : ExecutorWatch.SILENT_MILLIS, context);
     }
+  }
+
+  /** A key with the replicas of the first one, which keep the reply. No long request locks it. */
+  private List<Key> voidKeys() {
+    return keys.stream().limit(1).map(key -> Key.of(Key.LAST_DATABASE, key.bytes())).toList();
+  }
+
+  /**
+   * The deadline of a client's id stays. An id is voided only at a majority, because the reply that replicas may have
+   * kept says nothing about a higher level.
+   */
+  private Request.Extension extension(EventContext context) {
+    if (context.format() <= Format.FOURTH || terms.timeoutMillis() != 0 || isVoiding
+        || sending == Request.Sending.AFTER_LOSS || (once == null ? mayBeApplied() && !chosen.isMajority() : isLong)) {
+      return Request.Extension.NONE;
+    }
+    return isLong ? Request.Extension.FURTHER : Request.Extension.FIRST;
   }
 
   /** A node that passes a request on has little patience, and cannot tell long work from silence. */
@@ -328,8 +361,12 @@ public final class OrderedCoordination extends Coordination {
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
     boolean wasSent = failure == Failure.LOST || watch.isProbing() || openCalls() > 0;
-    passOver(!wasSent ? sending : failure == Failure.LOST ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN,
-        context);
+    passOver(!wasSent ? sending : failure == Failure.LOST ? afterLoss() : Request.Sending.AGAIN, context);
+  }
+
+  /** One node may die for any reason. If a second one does, the request may be the reason. */
+  private Request.Sending afterLoss() {
+    return ++losses > 1 ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN;
   }
 
   /** If the executor has cost the request time, later requests avoid it for a while. */
@@ -366,17 +403,26 @@ public final class OrderedCoordination extends Coordination {
     boolean mayPassOver = !executor.equals(context.self()) && hasTimeLeft(context);
     wasGivenBack |= outcome instanceof Outcome.Uncertain || outcome instanceof Outcome.Refused;
     switch (outcome) {
+      case Outcome.Executed it when isVoiding && it.reply().size() == 0 -> {
+        isVoiding = false;
+        sending = Request.Sending.FIRST;
+        prolong(Outcome.LacksTime.FOR_LONG_WORK, context);
+      }
       case Outcome.Executed it -> {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
         finish(it, context);
       }
       case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) || it.equals(HandOverCoordination.LOST) -> {
-        noteSending(it.equals(HandOverCoordination.LOST) ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN);
+        noteSending(it.equals(HandOverCoordination.LOST) ? afterLoss() : Request.Sending.AGAIN);
         // A new choice could be the node that has just failed.
         sendTo(executor, context);
       }
       case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
         passOver(Request.Sending.AGAIN, context);
+      case Outcome.LacksTime it when mayBeApplied() && once == null -> {
+        isVoiding = true;
+        send(context);
+      }
       case Outcome.LacksTime it -> prolong(it, context);
       case Outcome.Redirected it -> follow(it, context);
       case Outcome.Refused it when it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK
@@ -397,16 +443,17 @@ public final class OrderedCoordination extends Coordination {
 
   /**
    * Replicas keep a reply until the deadline of its id, so that never moves. No batch has the request, so it can begin
-   * again under a new id. A script goes to its anchor, where the other requests for its keys wait without attempts.
+   * again under a new id. A long request goes to its anchor, where the other requests for its keys wait without
+   * attempts.
    */
   private void prolong(Outcome.LacksTime lack, EventContext context) {
-
     isProlonged = true;
     allowForBytes(lack.bytes(), context.config());
-    isLong = lack.equals(Outcome.LacksTime.FOR_SCRIPT);
+    isLong = lack.equals(Outcome.LacksTime.FOR_LONG_WORK);
     if (isLong) {
-      isNearby &= keys.isEmpty();
-      allowUpTo(own.scriptRequestMillis(), context.config());
+      isNearby &= keys.isEmpty() || staysHere;
+      long usedMillis = timeoutMillis(context.config()) - leftMillis(context);
+      allowUpTo(usedMillis + Math.max(own.longRequestMillis(), context.config().maxTimeoutMillis()), context.config());
     }
     takeId(context);
     send(context);
@@ -418,7 +465,7 @@ public final class OrderedCoordination extends Coordination {
       routes.note(keys.isEmpty() || keys.contains(key) ? key : keys.getFirst(), redirected.anchor(), context.now());
     }
     anchor = redirected.anchor();
-    isNearby = false;
+    isNearby = staysHere;
     send(context);
   }
 

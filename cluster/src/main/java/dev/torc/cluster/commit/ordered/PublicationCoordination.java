@@ -17,6 +17,7 @@ import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Publication;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,13 +29,14 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Replaces a key by a collection that is too large for a batch. Readers see the old value or all new elements
- * ({@link Publication}).
+ * Replaces a key by the copy of a collection that is too large for a batch. Readers see the old value or all new
+ * elements ({@link Publication}).
  *
  * <ol>
+ * <li><b>Claim</b> the source, if an earlier attempt could not follow its changes. Its ordered writes wait then.
  * <li><b>Stage</b> the elements on a majority, one page after the other. Readers do not see them yet.
- * <li><b>Publish</b> them by one ordered request, which also checks that no source has changed. For a copy, it writes
- * what has changed instead. Each page is on a majority, so replicas with equal fingerprints have all of them.
+ * <li><b>Publish</b> them by one ordered request, which also writes what has changed in the source meanwhile. Each page
+ * is on a majority, so replicas with equal fingerprints have all of them.
  * <li><b>Gather</b> the key at a level above a majority, because its further replicas may lack pages.
  * </ol>
  *
@@ -64,15 +66,17 @@ public final class PublicationCoordination extends CompositeCoordination {
   private final Publications publications;
   private List<Publication> completed;
   private Publication publication;
-  private Request.Publish.Elements elements;
+  /** Null unless the source is claimed. */
+  private KeyClaim claim;
   private final Deque<ElementWrite> unstaged = new ArrayDeque<>();
 
-  /** The record of a source that is copied, as it was at the beginning; null for given elements. */
+  /** The record of the source as it was at the beginning, and its value. */
   private StoredRecord original;
+  private Content collection;
   private long staged;
 
   /** Where the next page of the source begins; above {@link Key#LAST_PLACE} if there is none. */
-  private int nextPlace = Key.LAST_PLACE + 1;
+  private int nextPlace;
   private Outcome published;
   private boolean isReading;
   private boolean writesAlone;
@@ -93,14 +97,18 @@ public final class PublicationCoordination extends CompositeCoordination {
   @Override
   public void start(EventContext context) {
     completed = publications.completed();
-    switch (asked.source()) {
-      case Request.Publish.Copied copied -> read(copied.from(), Selected.NONE, SOURCE, context);
-      case Request.Publish.Elements given -> {
-        elements = given;
-        unstaged.addAll(given.writes());
-        read(asked.to(), Selected.NONE, DESTINATION, context);
-      }
+    if (!asked.claims()) {
+      read(asked.from(), Selected.NONE, SOURCE, context);
+      return;
     }
+    // No executor has this name, so no write passes until the publishing one takes the claim over.
+    claim = new KeyClaim(Work.Publish.claimId(asked.from(), asked.to()), 0, ~own.name(), List.of(asked.from()),
+        leftMillis(context), own, (state, later) -> {
+          if (state == KeyClaim.State.GRANTED) {
+            read(asked.from(), Selected.NONE, SOURCE, later);
+          }
+        });
+    context.open(claim);
   }
 
   private void read(Key key, Selected selected, int part, EventContext context) {
@@ -123,7 +131,7 @@ public final class PublicationCoordination extends CompositeCoordination {
     } else if (!(outcome instanceof Outcome.Found found)) {
       onPublished(outcome, context);
     } else if (part == SOURCE) {
-      onSource(((Request.Publish.Copied) asked.source()).from(), found.record(), context);
+      onSource(found.record(), context);
     } else if (part == DESTINATION) {
       onDestination(found.record(), context);
     } else {
@@ -131,16 +139,14 @@ public final class PublicationCoordination extends CompositeCoordination {
     }
   }
 
-  private void onSource(Key from, StoredRecord source, EventContext context) {
+  private void onSource(StoredRecord source, EventContext context) {
     var held = source.latestLive(context.now().wallMillis()).map(Sibling::content).filter(Content::isCollection);
     if (held.isEmpty()) {
       finish(CHANGED, context);
       return;
     }
-    elements = new Request.Publish.Elements(held.get().collection().type(), List.of(), held.get().expiresAtMillis(),
-        List.of(new Work.Publish.Source(from, source.version())));
+    collection = held.get();
     original = source;
-    nextPlace = 0;
     read(asked.to(), Selected.NONE, DESTINATION, context);
   }
 
@@ -152,9 +158,7 @@ public final class PublicationCoordination extends CompositeCoordination {
     long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis()));
     // The actor may be one whose earlier values were purged here.
     hlc = Math.max(hlc, destination.deletedForGood().greatestHlc());
-    for (var source : elements.sources()) {
-      hlc = Math.max(hlc, source.version().greatestHlc());
-    }
+    hlc = Math.max(hlc, original.version().greatestHlc());
     publication = publications.begin(completed, destination, Publication.begin(asked.random(), hlc + 1));
     goOn(context);
   }
@@ -182,7 +186,7 @@ public final class PublicationCoordination extends CompositeCoordination {
   private void goOn(EventContext context) {
     for (int free = 0; free < MOST_WRITES && !unstaged.isEmpty() && hasRoom(); free++) {
       if (sent[free] == 0) {
-        writes[free] = new Request.Write(asked.to(), Content.of(publication.preparing(elements.type())), false,
+        writes[free] = new Request.Write(asked.to(), Content.of(publication.preparing(type())), false,
             Causality.BLIND, terms(asked.to(), context), Request.Write.NO_LINE, nextPage());
         stage(free, context);
       }
@@ -192,18 +196,26 @@ public final class PublicationCoordination extends CompositeCoordination {
     }
     if (nextPlace <= Key.LAST_PLACE) {
       isReading = true;
-      read(elements.sources().getFirst().key(), new Selected.Page(elements.type(), nextPlace, PAGE_ELEMENTS), PAGE,
+      read(asked.from(), new Selected.Page(type(), nextPlace, PAGE_ELEMENTS), PAGE,
           context);
     } else if (Arrays.stream(sent).allMatch(times -> times == 0)) {
-      var copy = asked.source() instanceof Request.Publish.Copied copied
-          ? Optional.of(new Work.Publish.Copy(copied.moves(), original.deleted(0), original.written(), staged))
-          : Optional.<Work.Publish.Copy>empty();
-      var work = new Work.Publish(publication, elements.type(), elements.expiresAtMillis(), asked.onlyIfAbsent(),
-          elements.sources(), copy);
-      context
-          .open(OrderedCoordination.of(asked.to(), work, asked.levels(), own, new ReplyTarget.Part(this, PUBLISH),
-              CHANGED, context));
+      publish(context);
     }
+  }
+
+  private void publish(EventContext context) {
+    if (claim != null) {
+      context.end(claim);
+    }
+    var work = new Work.Publish(publication, type(), collection.expiresAtMillis(), asked.onlyIfAbsent(),
+        List.of(new Work.Publish.Source(asked.from(), original.version())),
+        Optional.of(new Work.Publish.Copy(asked.moves(), original.deleted(0), original.written(), staged)));
+    context.open(OrderedCoordination.of(asked.to(), work, asked.levels(), own, new ReplyTarget.Part(this, PUBLISH),
+        CHANGED, context));
+  }
+
+  private ValueType type() {
+    return collection.collection().type();
   }
 
   /** A single element may be larger than several pages. */
@@ -288,6 +300,9 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   @Override
   protected void finish(Outcome outcome, EventContext context) {
+    if (claim != null) {
+      claim.release(context);
+    }
     context.end(this);
     context.reply(this, outcome);
   }

@@ -131,14 +131,18 @@ final class Retries {
   private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
     var own = votes.conflicts.stream().filter(conflict -> execution.isAside || keys.contains(conflict.key())).toList();
     if (own.stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG)) {
+      if (execution.isAside) {
+        execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
+      }
       execution.pause(random.nextLong(), context);
       execution.onLongWait(context);
       return true;
     }
     int anchor = execution.request.anchor();
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
-
-    if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !execution.mayBeApplied) {
+    // A long read claims its keys from now on. Another executor would first run it in vain again.
+    boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads());
+    if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !stays) {
       execution.answer(
           new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
           context);

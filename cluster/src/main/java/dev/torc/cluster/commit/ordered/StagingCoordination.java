@@ -20,8 +20,11 @@ import java.util.function.BiConsumer;
  * the steps of other batches pass between them. A voter that refuses a piece, or is silent, gets no more.
  */
 final class StagingCoordination extends Coordination {
-  private static final int WINDOW = 3;
-  private static final long KEEP_ALIVE_MILLIS = 500;
+  private static final int MIN_WINDOW = 3;
+  private static final int MAX_WINDOW = 32;
+  /** The window has one more piece for each such part of the round trip. */
+  private static final long PIECE_MILLIS = 4;
+  private static final long KEEP_ALIVE_MILLIS = 100;
   /** A pause of the garbage collector must not cost a voter. */
   static final long SILENT_MILLIS = 6_000;
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
@@ -32,6 +35,7 @@ final class StagingCoordination extends Coordination {
   /** For each voter that still gets pieces: when its unanswered steps are overdue. */
   private final Map<NodeId, Deque<Long>> open = new TreeMap<>();
   private final Map<NodeId, StoreAnswer> refusals = new TreeMap<>();
+  private int window;
   private int next;
 
   /** @param ended gets the answers of the voters that have refused */
@@ -49,12 +53,13 @@ final class StagingCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
+    window = Math.clamp(MIN_WINDOW + Voters.farMillis(header.voters(), context) / PIECE_MILLIS, MIN_WINDOW, MAX_WINDOW);
     context.wakeAfter(this, KEEP_ALIVE_MILLIS);
     goOn(context);
   }
 
   private void goOn(EventContext context) {
-    for (; next < draft.pieces.size() && open.values().stream().allMatch(steps -> steps.size() < WINDOW); next++) {
+    for (; next < draft.pieces.size() && open.values().stream().allMatch(steps -> steps.size() < window); next++) {
       var piece = draft.pieces.get(next);
       piece.replicas().stream().filter(open::containsKey).forEach(voter -> send(voter, piece.parts(), context));
     }
@@ -64,8 +69,9 @@ final class StagingCoordination extends Coordination {
   }
 
   private void send(NodeId voter, Bytes parts, EventContext context) {
-    open.get(voter).add(context.now().steadyMillis() + SILENT_MILLIS + context.estimates().roundTripMillis(voter)
-        + ByteTime.millis(parts.size()));
+    open.get(voter)
+        .add(context.now().steadyMillis() + header.patienceMillis() + context.estimates().roundTripMillis(voter)
+            + ByteTime.millis(parts.size()));
     context.ask(this, voter, new BatchStep.Stage(header.id(), header.epoch(), next, parts, draft.failures() > 0));
   }
 

@@ -192,13 +192,13 @@ public abstract class Coordination {
     endsAtMillis += more;
   }
 
-  /** The operation waits for the commit of a long script, and so does the one whose part it is. */
-  public final void allowForLongScript(CoordinatorConfig config) {
+  /** The operation waits for the commit of a batch in pieces, and so does the one whose part it is. */
+  public final void allowForPieces(CoordinatorConfig config) {
     if (timeoutMillis == 0) {
       allowUpTo(config.maxTimeoutMillis(), config);
     }
     if (target instanceof ReplyTarget.Part part) {
-      part.whole().allowForLongScript(config);
+      part.whole().allowForPieces(config);
     }
   }
 

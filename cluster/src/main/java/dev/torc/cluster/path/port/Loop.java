@@ -22,6 +22,9 @@ public interface Loop {
   /** Runs the action in a later turn. Any thread may call this. */
   void later(Action action);
 
+  /** Runs an action that is too long for the loop on another thread. */
+  void aside(Action action);
+
   /** Runs the action after this time. The result cancels it. */
   Action after(long nanos, Action action);
 }

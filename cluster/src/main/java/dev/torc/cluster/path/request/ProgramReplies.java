@@ -11,9 +11,12 @@ public final class ProgramReplies {
 
   private ProgramReplies() {}
 
-  /** Errors and nil get their types back, because the figures of a node count them. */
   public static RespValue of(ProgramResult result) {
-    var encoded = result.reply();
+    return of(result.reply());
+  }
+
+  /** Errors and nil get their types back, because the figures of a node count them. */
+  public static RespValue of(Bytes encoded) {
     if (encoded.at(0) == '-') {
       var line = encoded.slice(1, encoded.size() - 2);
       var text = line.text();

@@ -68,6 +68,7 @@ public final class SimCluster {
   private boolean delaysOutcomes;
   private boolean delaysShards;
   private Interpreter interpreter = SimPrograms::run;
+  private long asideMillis;
   private final Map<Effect.Event, Integer> events = new EnumMap<>(Effect.Event.class);
 
   public SimCluster(SimKernel kernel, SimConfig config, Mutant mutant) {
@@ -345,6 +346,15 @@ public final class SimCluster {
 
   public void useInterpreter(Interpreter other) {
     interpreter = other;
+  }
+
+  /** Each round aside reads at once, and ends after this time. If its lane has less, it ends then without a result. */
+  public void delayRoundsAside(long millis) {
+    asideMillis = millis;
+  }
+
+  long asideMillis() {
+    return asideMillis;
   }
 
   Interpreter interpreter() {

@@ -5,6 +5,7 @@ import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.SingleEffects;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
@@ -674,28 +675,43 @@ public final class SimNode {
 
   private void run(SimLoop loop, Round<?> round) {
     disk.ledger().beforeRound();
+    long millis = round.lane().isAside() ? cluster.asideMillis() : 0;
     String fault = null;
     try {
-      round.run(cluster.interpreter(), disk::performNow, key -> cluster.isKeyCold(),
-          () -> !round.lane().isAside() && !cluster.isExact() && cluster.kernel().happens(0.05));
+      round.run(cluster.interpreter(), look -> diskFor(round, look.key()).performNow(look), key -> cluster.isKeyCold(),
+          () -> round.lane().isAside()
+              ? millis > round.lane().mostMillis()
+              : !cluster.isExact() && cluster.kernel().happens(0.05));
       cluster.batches().onRound(round);
     } catch (RuntimeException thrown) {
       onThrown(thrown);
       fault = thrown.toString();
     }
     var result = Optional.ofNullable(fault);
-    onOtherThread(() -> {
+    onOtherThread(Math.min(millis, round.lane().mostMillis()), () -> {
       turn(loop, coordinator -> coordinator.onRound(round, result, moment()));
       loop.endTurn();
     });
   }
 
+  /** The only thread of the simulation cannot wait for a message, so a round reads a remote key at its disk. */
+  private SimDisk diskFor(Round<?> round, Key key) {
+    return !round.isRemote(key)
+        ? disk
+        : ring().preferenceList(key.slot(), cluster.requirements().replicas(key)).nodes().stream()
+            .map(node -> cluster.node(cluster.indexOf(node))).filter(SimNode::isAwake).findFirst().orElse(this).disk;
+  }
+
   /** It happens a little later, unless the process has ended by then. */
   private void onOtherThread(Runnable what) {
+    onOtherThread(0, what);
+  }
+
+  private void onOtherThread(long workMillis, Runnable what) {
     var process = process();
     var kernel = cluster.kernel();
     long millis = cluster.isExact() ? 0 : kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1);
-    kernel.after(millis, () -> process.execute(what));
+    kernel.after(workMillis + millis, () -> process.execute(what));
   }
 
   /** Runs events in the present process, and drops them once it has ended. */

@@ -41,6 +41,7 @@ public final class SimPrograms {
   /** Each begins the reply to a program. No other reply of an executor begins with it. */
   private static final byte MARK = 'P';
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
+  private static final int ONE_LONG_IN = 5;
   private static final String SHOW = """
       local function show(key)
         local kind = redis.call('TYPE', key).ok
@@ -186,10 +187,16 @@ public final class SimPrograms {
     return run(ProgramRequest.decode(program), keyspace, nowMillis, mostBytes, RUNNER, WITH_SEGMENTS);
   }
 
-  /** @param hasSmallBatches whether a few elements make a single command too large for one batch */
+  /**
+   * @param hasSmallBatches whether a few elements make a single command too large for one batch. Some requests are too
+   *   long for the executor's own thread then
+   */
   public static Interpreter scaledDown(boolean hasSmallBatches, boolean hasSegments) {
     return (program, keyspace, nowMillis, mostBytes) -> {
       var request = ProgramRequest.decode(program);
+      if (hasSmallBatches && Math.floorMod(request.seed(), ONE_LONG_IN) == 0) {
+        keyspace.checkpoint(true);
+      }
       boolean isLimited = hasSmallBatches && request.programs().stream().allMatch(it -> goesOnInParts(it.work()));
       return run(request, keyspace, nowMillis, mostBytes, isLimited ? OF_SMALL_BATCHES : RUNNER,
           hasSegments ? WITH_SEGMENTS : HOST);

@@ -59,6 +59,11 @@ public final class KernelLoop implements Loop {
   }
 
   @Override
+  public void aside(Action action) {
+    after(NANOS_OF_MILLI, action);
+  }
+
+  @Override
   public void later(Action action) {
     after(0, action);
   }

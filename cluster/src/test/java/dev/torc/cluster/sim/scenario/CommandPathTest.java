@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
-import dev.torc.commands.program.ProgramLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -161,13 +161,11 @@ class CommandPathTest {
   @Test
   void aCommandInSeveralBatchesKeepsItsPlaceInThePipeline() {
     var client = schedule.connect(0);
-    schedule.call(client, "RPUSH a" + " x".repeat(ProgramLimits.MOST_ELEMENTS_ALONE + 1));
-    // After a merged write, each item needs its tombstone.
-    schedule.call(schedule.connect(0).at(Level.ONE), "RPUSH a x");
-    schedule.pass(100);
+    schedule.call(client, "RPUSH a" + " x".repeat(20));
+    schedule.cluster.useInterpreter(SimPrograms.scaledDown(true, false));
     long before = schedule.cluster.clients().requests();
 
-    assertThat(schedule.call(client, "LTRIM a -1 -1", "LLEN a")).containsExactly("+OK", ":1");
+    assertThat(schedule.call(client, "LTRIM a 8 -1", "LLEN a")).containsExactly("+OK", ":12");
     assertThat(schedule.cluster.clients().requests() - before).isGreaterThan(1);
   }
 }

@@ -238,7 +238,7 @@ class LargeCopyTest {
       var from = move % 2 == 0 ? FROM : TO;
       var to = move % 2 == 0 ? TO : FROM;
       moved.clear();
-      var request = new Request.Publish(to, new Request.Publish.Copied(from, true), false, 10L + move,
+      var request = new Request.Publish(from, to, true, false, false, 10L + move,
           ChosenLevels.MAJORITY);
       cluster.clients().ask(move % 3, request, -1, false, moved::add);
       awaitEnd();
@@ -263,7 +263,7 @@ class LargeCopyTest {
   }
 
   private void transfer(boolean moves, boolean onlyIfAbsent) {
-    var request = new Request.Publish(TO, new Request.Publish.Copied(FROM, moves), onlyIfAbsent,
+    var request = new Request.Publish(FROM, TO, moves, onlyIfAbsent, false,
         cluster.kernel().between(1, 1L << 60), ChosenLevels.MAJORITY);
     cluster.clients().ask(0, request, -1, false, moved::add);
   }

@@ -3,10 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.BatchStep;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,25 +21,12 @@ class LongScriptTest {
     var pieces = test.hold(BatchStep.Stage.class, Schedule.ANY);
     var script = test.send(nodes[1], SCRIPT);
     pieces.awaitOne();
-    var same = test.sendAlone(nodes[2], "INCR runs");
+    var same = test.send(nodes[2], "INCR runs");
     assertThat(test.send(nodes[0], "INCR other").reply()).isEqualTo(":1");
     test.pass(1_000);
     assertThat(same.isAnswered()).isFalse();
     pieces.release();
     assertThat(List.of(script.reply(), same.reply())).containsExactly(":1", ":2");
-  }
-
-  @Test
-  void aLaterDeadlineComesWithAnotherId() {
-    int[] nodes = test.begin(3, false, "runs", "list").replicas("runs");
-    test.cluster.node(nodes[1]).coordinator().executor().allowForScripts(test.config().maxTimeoutMillis() + 1_000);
-    var sent = new ArrayList<Request.Execute>();
-    test.hold((node, effect) -> effect instanceof Effect.Send send && send.message() instanceof PeerMessage.Forward it
-        && it.request() instanceof Request.Execute request && !sent.add(request));
-    assertThat(test.send(nodes[1], SCRIPT).reply()).isEqualTo(":1");
-    assertThat(sent.getLast().deadlineMillis()).isGreaterThan(sent.getFirst().deadlineMillis());
-    assertThat(sent.getLast().id()).isNotEqualTo(sent.getFirst().id());
-    assertThat(test.count(Effect.Event.SCRIPT_ASIDE)).isPositive();
   }
 
   @Test

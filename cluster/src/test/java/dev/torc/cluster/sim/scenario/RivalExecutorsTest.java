@@ -73,13 +73,13 @@ class RivalExecutorsTest {
   }
 
   @Test
-  void aRequestThatMayHaveEndedItsExecutorIsRepeatedWithCare() {
+  void aRequestWhoseHandOverIsLostIsSentAgain() {
     startClients();
     schedule.part(nodes[0], nodes[2]);
     schedule.pass(700);
     var forwards = schedule.watch((node, effect) -> node.index() == nodes[2] && effect instanceof Effect.Send it
         && it.message() instanceof PeerMessage.Forward forward
-        && ((Request.Execute) forward.request()).sending() == Request.Sending.AFTER_LOSS);
+        && ((Request.Execute) forward.request()).sending().isAgain());
     var answers = schedule.hold((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Answer it
         && it.message() instanceof PeerMessage.Forwarded);
     schedule.pass(50);

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the programs of the executors of a node, with its scripts, users and limits. Any thread may use it. Only as many
  * executors run scripts at the same time as the heap has room for. Long scripts have places of their own, and one of
- * them at a time may be large.
+ * them at a time may be large. So may one command beside it.
  */
 public final class NodeInterpreter implements Interpreter {
   private static final Logger LOG = LoggerFactory.getLogger(NodeInterpreter.class);
@@ -56,7 +56,8 @@ public final class NodeInterpreter implements Interpreter {
   private final int mostAside;
   private final Semaphore running;
   private final Semaphore runningAside;
-  private final Semaphore large = new Semaphore(1, true);
+  private final Semaphore largeScript = new Semaphore(1, true);
+  private final Semaphore largeCommand = new Semaphore(1, true);
   private final AtomicLong nextLogNanos = new AtomicLong(SystemClock.nanos());
   private final AtomicLong kills = new AtomicLong();
 
@@ -164,6 +165,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public long reserveLargeBatch() {
+      var large = scriptWaits == null ? largeCommand : largeScript;
       if (!permits.contains(large)) {
         acquire(large);
         batchBytes = largeBatchBytes();
