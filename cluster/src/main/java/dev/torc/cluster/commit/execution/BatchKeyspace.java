@@ -57,7 +57,6 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   /** The work of one read from a store, without its elements. Each call of the keyspace is one more unit. */
   private static final int WORK_OF_READ = 3;
-  private static final int PASSED_IN_UNIT = 2;
   private static final int WORK_BETWEEN_CHECKPOINTS = 64;
 
   /** A run aside keeps so many of its first keys, and of its latest ones. It packs the others unless it writes them. */
@@ -359,7 +358,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** The store passes elements in a search, but not to skip or count them. */
   private void onRead(Selected selected, StoreAnswer.Seen seen) {
     boolean isSearch = selected instanceof Selected.Range range && range.valueHash().isPresent();
-    onWork(WORK_OF_READ + (isSearch ? seen.survey().count() / PASSED_IN_UNIT : 0) + seen.record().elements().size()
+    onWork(WORK_OF_READ + (isSearch ? seen.survey().count() : 0) + seen.record().elements().size()
         + seen.survey().listed().size(), seen.record().heldBytes() + seen.survey().heldBytes());
   }
 
