@@ -37,7 +37,7 @@ import java.util.function.Consumer;
 
 /**
  * Runs commands on the merged path: the interpreter works on what reads have found, and its writes are plain ones. A
- * command that works too much for the event loop goes on aside.
+ * command that works too much for the event loop continues aside.
  */
 final class MergedCommands {
   private final KeyRequests requests;

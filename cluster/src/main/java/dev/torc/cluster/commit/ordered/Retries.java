@@ -140,7 +140,7 @@ final class Retries {
     }
     int anchor = execution.request.anchor();
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
-    // A long read claims its keys from now on. Another executor would first run it in vain again.
+    // A long read claims its keys from now on. Another executor would begin without a claim again.
     boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads());
     if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !stays) {
       execution.answer(
