@@ -37,8 +37,16 @@ class TrimInPartsTest {
     model.repeat(PART + 1, "SADD k #");
     model.execute("SET to kept");
     assertThat(model.ask("RENAME k to")).isEqualTo("-ERR the command writes more than 3 elements");
-    assertThat(model.ask("SUNIONSTORE to k")).isEqualTo("-ERR the command writes more than 3 elements");
     assertThat(model.ask("GET to")).isEqualTo("kept");
+  }
+
+  @Test
+  void aResultOfMoreElementsIsStoredWhole() {
+    var model = limited();
+    model.repeat(PART + 1, "SADD k #");
+    model.execute("SET to replaced");
+    assertThat(model.ask("SUNIONSTORE to k")).isEqualTo("4");
+    assertThat(model.ask("SINTERCARD 2 to k")).isEqualTo("4");
   }
 
   private static Model limited() {
