@@ -85,9 +85,19 @@ final class LargeCommands {
       case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move", copies);
       case StrongCommand.Copy copy -> copy(call, false, !copy.replace(), RespValue.ONE, "copy", copies);
       case Command write when !write.onlyReads() && requests.format() <= Format.FOURTH ->
-        call.place.send(call.work.here(), result -> call.place.answer(ProgramReplies.of(result)), call.place::fail);
+        runHere(new Call(call.words, write, call.work.here(), call.by, call.place));
       default -> call.place.answer(ProgramReplies.of(first));
     }
+  }
+
+  private void runHere(Call call) {
+    call.place.send(call.work, result -> {
+      if (result.rest().isPresent()) {
+        runParts(call, result, 0);
+      } else {
+        call.place.answer(ProgramReplies.of(result));
+      }
+    }, call.place::fail);
   }
 
   // ---- in parts

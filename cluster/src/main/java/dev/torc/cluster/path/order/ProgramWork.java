@@ -32,7 +32,7 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
 
   /** Another program of the same command. */
   public ProgramWork with(Program.Work other) {
-    return new ProgramWork(other, keys, texts, onlyReads, usesAnyKey, levels);
+    return new ProgramWork(other, keys, texts, onlyReads, usesAnyKey, levels, staysHere);
   }
 
   private boolean callsScripts() {

@@ -211,7 +211,17 @@ public final class SimPrograms {
 
   private static Bytes run(ProgramRequest request, Keyspace keyspace, long nowMillis, long mostBytes,
       ProgramRunner runner, ProgramHost host) {
-    var results = ProgramResult.encode(runner.run(request, keyspace, nowMillis, mostBytes, host));
+    return reply(request, nowMillis, runner.run(request, keyspace, nowMillis, mostBytes, host));
+  }
+
+  /** The reply of an executor that refuses the first command for its size. */
+  public static Bytes tooLarge(ProgramRequest request, long nowMillis) {
+    return reply(request, nowMillis, List.of(new ProgramResult(Bytes.of("-ERR too large\r\n"), true, Optional.empty(),
+        List.of(), List.of(), List.of(), List.of())));
+  }
+
+  private static Bytes reply(ProgramRequest request, long nowMillis, List<ProgramResult> all) {
+    var results = ProgramResult.encode(all);
     var reply = new byte[HEAD_BYTES + results.size()];
     reply[0] = MARK;
     BigEndian.put(request.seed(), reply, 1);

@@ -2,7 +2,6 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Loop;
@@ -77,7 +76,7 @@ public final class SimRequests implements Requests, ReadSizes {
 
   @Override
   public int format() {
-    return Format.CURRENT;
+    return node.cluster().formatOfCommands();
   }
 
   @Override
