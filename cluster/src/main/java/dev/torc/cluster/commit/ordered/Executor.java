@@ -414,7 +414,7 @@ public final class Executor {
 
   private void take(Round.Group<Execution> group, List<Draft> drafts, EventContext context) {
     var executions = new ArrayList<Execution>(group.jobs().size());
-    boolean isStale = false;
+    boolean isStale = hasMoved(group.packed(), context);
     for (var job : group.jobs()) {
       var execution = job.id();
       executions.add(execution);
@@ -435,6 +435,12 @@ public final class Executor {
         goOn(group.withoutOverlong(), executions, drafts, context);
       }
     }
+  }
+
+  /** Whether the pieces name other replicas than the present ones. */
+  private static boolean hasMoved(Round.Packed packed, EventContext context) {
+    return !packed.places().isEmpty() && packed.places().stream()
+        .anyMatch(place -> !place.nodes().equals(context.ring().preferenceList(place.slot(), place.replicas())));
   }
 
   private void goOn(Round.Group<Execution> group, List<Execution> executions, List<Draft> drafts,

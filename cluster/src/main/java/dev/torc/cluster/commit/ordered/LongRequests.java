@@ -61,7 +61,6 @@ final class LongRequests {
     private int setbacksAtClaim;
     private long notBeforeMillis = Long.MIN_VALUE;
     private long startMillis;
-    private long epoch;
 
     private Aside(Execution execution) {
       this.execution = execution;
@@ -174,7 +173,6 @@ final class LongRequests {
       if (hasLane(aside, context) && aside.keys.stream().allMatch(isFree) && !awaitsClaim(aside)) {
         queue.remove(aside);
         aside.startMillis = context.now().steadyMillis();
-        aside.epoch = context.ring().epoch();
         return Optional.of(aside.execution);
       }
     }
@@ -239,12 +237,12 @@ final class LongRequests {
     }
   }
 
-  /** The round of the request has ended. Returns whether its pieces name the present replicas. */
+  /** The round of the request has ended. Returns whether the run is worth a vote. */
   boolean onRan(Execution execution, EventContext context) {
     var aside = all.get(execution);
     if (aside != null) {
       execution.onRan(aside.startMillis, context.now().steadyMillis());
     }
-    return aside != null && aside.epoch == context.ring().epoch();
+    return aside != null;
   }
 }

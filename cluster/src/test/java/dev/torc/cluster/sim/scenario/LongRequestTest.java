@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
@@ -292,6 +296,27 @@ class LongRequestTest {
 
     assertThat(test.call(client, "ZREMRANGEBYSCORE {a}set 1 4")).containsExactly(":4");
     assertThat(test.call(client, "ZCARD {a}set")).containsExactly(":5");
+  }
+
+  /** While a node joins or leaves, epochs may follow each other faster than a long run ends. */
+  @Test
+  void aRunWithoutPiecesOutlastsAnEpoch() {
+    nodes = test.begin(4, true, "a").replicas("a");
+    test.cluster.useInterpreter(LongRequestTest::run);
+    test.hold(SlotStep.IsReady.class, Schedule.ANY);
+    var rounds = test.watch((node, effect) -> isAside(effect));
+    var first = test.hold((node, effect) -> isAside(effect));
+    var read = test.send(nodes[0], "LPOS {a}list long");
+    first.awaitOne();
+    long epoch = test.cluster.node(nodes[0]).ring().epoch();
+    test.cluster.node(nodes[1]).topology()
+        .change(new OperatorChange.Stand(test.cluster.node(nodes[2]).id(), TopologyMember.Standing.OUT));
+    test.pass(3_000);
+    assertThat(test.cluster.node(nodes[0]).ring().epoch()).isGreaterThan(epoch);
+    first.release();
+
+    assertThat(read.outcome()).isInstanceOf(Outcome.Executed.class);
+    assertThat(rounds).hasSize(1);
   }
 
   // ---- Helpers.
