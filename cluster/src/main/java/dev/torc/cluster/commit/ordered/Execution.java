@@ -86,6 +86,9 @@ final class Execution extends CompositeCoordination {
   boolean isAside;
   boolean callsScripts;
 
+  /** Whether one of its runs has written. A read does that if it removes what has expired. */
+  boolean hasWritten;
+
   /** Whether it reads more from other nodes than it may keep. Its lane then waits for each read. */
   boolean awaitsReplicas;
 
@@ -133,6 +136,11 @@ final class Execution extends CompositeCoordination {
   /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
   boolean needsBatch() {
     return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
+  }
+
+  /** Whether it may spoil the run of a long request. */
+  boolean mayWrite() {
+    return !request.onlyReads() || hasWritten;
   }
 
   /** Whether the batch of this run keeps its reply. */

@@ -418,6 +418,7 @@ public final class Executor {
     for (var job : group.jobs()) {
       var execution = job.id();
       executions.add(execution);
+      execution.hasWritten |= job.hasWritten();
       isStale |= !onRan(job, context);
       execution.callsScripts |= job.callsScripts();
       execution.keys = group.needs().isEmpty() && group.torn().isEmpty() && !group.overlong().contains(execution)
@@ -477,7 +478,7 @@ public final class Executor {
   /** Returns whether the run is worth a vote. */
   private boolean onRan(Round.Done<Execution> job, EventContext context) {
     if (job.id().isAside) {
-      return longRequests.onRan(job.id(), context);
+      return longRequests.onRan(job.id(), job.keys(), context);
     }
     job.id().onRan(roundBegunMillis, context.now().steadyMillis());
     return job.id().stage != Execution.Stage.ANSWERED && !hasAny(held, job.keys())

@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * <p>
  * <b>Keys.</b> A run of seconds would find its keys changed each time. So a request in a lane <em>holds</em> its first
  * keys: this executor runs no other write of them. Beyond its trial it also has a {@link KeyClaim} against other
- * executors. A request that only reads does neither until a write has spoilt a run. Reads never wait for a run.
+ * executors. A request that only reads does neither until a write has spoilt a run. A read waits for a run only if
+ * it must remove what has expired.
  */
 final class LongRequests {
   private static final int MAX_KEYS = 128;
@@ -72,12 +73,11 @@ final class LongRequests {
 
     /** How many of its attempts have failed while it held its keys; negative if it holds none yet. */
     private int setbacksWithKeys() {
-      return setbacks() - (execution.request.onlyReads() ? 1 : 0);
+      return setbacks() - (execution.mayWrite() ? 0 : 1);
     }
 
     private boolean conflictsWith(Aside other) {
-      return !(execution.request.onlyReads() && other.execution.request.onlyReads())
-          && !Collections.disjoint(keys, other.keys);
+      return (execution.mayWrite() || other.execution.mayWrite()) && !Collections.disjoint(keys, other.keys);
     }
   }
 
@@ -96,7 +96,7 @@ final class LongRequests {
 
   /** Whether the request must wait for a long one before it runs on these keys. */
   boolean keepsFrom(Execution execution, List<Key> keys) {
-    return holdsKeys() && !execution.request.onlyReads()
+    return holdsKeys() && execution.mayWrite()
         && inLanes.stream().anyMatch(aside -> keys.stream().anyMatch(aside.keys::contains));
   }
 
@@ -238,11 +238,11 @@ final class LongRequests {
   }
 
   /** The round of the request has ended. Returns whether the run is worth a vote. */
-  boolean onRan(Execution execution, EventContext context) {
+  boolean onRan(Execution execution, List<Key> touched, EventContext context) {
     var aside = all.get(execution);
     if (aside != null) {
       execution.onRan(aside.startMillis, context.now().steadyMillis());
     }
-    return aside != null;
+    return aside != null && !(aside.keys.isEmpty() && keepsFrom(execution, touched));
   }
 }

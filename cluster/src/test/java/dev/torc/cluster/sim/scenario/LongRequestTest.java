@@ -319,6 +319,20 @@ class LongRequestTest {
     assertThat(rounds).hasSize(1);
   }
 
+  @Test
+  void aReadThatRemovesAnExpiredFieldDoesNotSpoilALongCommand() {
+    begin(3);
+    test.send(nodes[0], "HSET {a}hash f v g v", "HPEXPIRE {a}hash 200 FIELDS 1 f").reply();
+    var rounds = test.watch((node, effect) -> isAside(effect));
+    test.cluster.delayRoundsAside(400);
+    var command = test.send(nodes[0], "HSET {a}hash long v");
+    test.pass(300);
+    var read = test.send(nodes[0], "HLEN {a}hash");
+
+    assertThat(List.of(answer(command), answer(read))).containsExactly(":1", ":2");
+    assertThat(rounds).hasSize(1);
+  }
+
   // ---- Helpers.
 
   private static String numbered(String prefix, int from, int to) {
