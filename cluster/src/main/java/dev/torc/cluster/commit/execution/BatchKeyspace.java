@@ -185,7 +185,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
       touched.add(state);
       return;
     }
-    furtherKeys++;
+    furtherKeys += pieces.get().hasRead(state.copy.key) ? 0 : 1;
     latest.add(name);
     if (latest.size() > KEPT_KEYS) {
       var eldest = latest.poll();

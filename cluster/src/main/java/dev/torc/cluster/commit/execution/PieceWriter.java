@@ -83,6 +83,11 @@ public final class PieceWriter {
     }
   }
 
+  /** Whether {@link #addRead} has taken the key. */
+  boolean hasRead(Key key) {
+    return keys.contains(HashedKeys.hash(key));
+  }
+
   /** Whether the key was read in another state before. The votes could miss that, because they test piece by piece. */
   boolean contradicts(KeyCopy copy) {
     long hash = HashedKeys.hash(copy.key);

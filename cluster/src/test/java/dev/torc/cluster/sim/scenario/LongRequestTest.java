@@ -333,6 +333,17 @@ class LongRequestTest {
     assertThat(rounds).hasSize(1);
   }
 
+  /** A run aside drops keys that it has packed, and reads them again. */
+  @Test
+  void aKeyCountsOnceAgainstTheLimitOfATransaction() {
+    begin(3);
+    var steps = Collections.nCopies(35, SimPrograms.step("EXISTS" + numbered(" {a}", 0, 4_000)));
+    var sent = test.send(nodes[0],
+        SimPrograms.request(0, List.of(Program.of(0, new Program.Transaction(List.of(), steps)))));
+
+    assertThat(answer(sent)).startsWith("*35 :0");
+  }
+
   // ---- Helpers.
 
   private static String numbered(String prefix, int from, int to) {
