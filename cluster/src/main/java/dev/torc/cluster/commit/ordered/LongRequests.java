@@ -30,7 +30,9 @@ import java.util.stream.Stream;
  * it must remove what has expired.
  */
 final class LongRequests {
-  private static final int MAX_KEYS = 128;
+  private static final int MAX_CLAIMED_KEYS = 128;
+  /** A request holds so many of the keys that it declares. */
+  private static final int MAX_HELD_KEYS = 10_000;
   private static final int SCRIPT_LANES = 2;
   private static final int PUBLICATION_LANES = 8;
 
@@ -105,10 +107,12 @@ final class LongRequests {
     var aside = all.computeIfAbsent(execution, Aside::new);
     inLanes.remove(aside);
     aside.kind = kindOf(execution);
+    int maxKeys = Math.clamp((long) execution.contested.size() + execution.request.keys().size(), MAX_CLAIMED_KEYS,
+        MAX_HELD_KEYS);
     aside.keys = aside.setbacksWithKeys() < 0
         ? Collections.emptySet()
         : new LinkedHashSet<>(Stream.of(execution.contested, execution.request.keys(), execution.keys)
-            .flatMap(List::stream).distinct().limit(MAX_KEYS).toList());
+            .flatMap(List::stream).distinct().limit(maxKeys).toList());
     if (!queue.contains(aside)) {
       queue.add(aside);
       queue.sort(Comparator.comparingLong(it -> it.execution.request.sinceMillis()));
@@ -224,7 +228,7 @@ final class LongRequests {
         : request.id();
     aside.setbacksAtClaim = aside.setbacks();
     aside.claim = new KeyClaim(id, aside.kind == Kind.PUBLICATION ? 0 : request.sinceMillis(), executor.name(),
-        List.copyOf(aside.keys), execution.leftMillis(context), executor,
+        aside.keys.stream().limit(MAX_CLAIMED_KEYS).toList(), execution.leftMillis(context), executor,
         (state, later) -> onClaim(aside, state, later));
     context.open(aside.claim);
   }

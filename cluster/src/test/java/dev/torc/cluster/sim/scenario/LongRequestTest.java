@@ -344,6 +344,20 @@ class LongRequestTest {
     assertThat(answer(sent)).startsWith("*35 :0");
   }
 
+  @Test
+  void itsExecutorHoldsMoreKeysThanItClaims() {
+    begin(3);
+    var rounds = test.hold((node, effect) -> isAside(effect));
+    var command = test.send(nodes[0], "DEL {a}long" + numbered(" {a}", 0, 300));
+    rounds.awaitOne();
+    var writer = test.send(nodes[0], "INCR {a}299");
+    test.pass(100);
+    assertThat(writer.isAnswered()).isFalse();
+    rounds.release();
+
+    assertThat(List.of(answer(command), answer(writer))).containsExactly(":0", ":1");
+  }
+
   // ---- Helpers.
 
   private static String numbered(String prefix, int from, int to) {
