@@ -142,6 +142,11 @@ public interface Keyspace {
 
   int count(KeyName key);
 
+  /** Whether the key may have elements that are not found here, and that its deletion would remove all the same. */
+  default boolean mayLackElements(KeyName key) {
+    return false;
+  }
+
   Optional<KeyElement> element(KeyName key, Bytes name);
 
   void putElement(KeyName key, KeyElement element);

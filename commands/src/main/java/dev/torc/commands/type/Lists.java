@@ -136,9 +136,14 @@ public record Lists(CommandRun run) {
     }
     var kept = trim.kept();
     int count = list.count();
-    if (kept.to(count) == 0) {
+    // If the range would keep items of a longer list, only those are removed that were found.
+    if (kept.to(count) == 0
+        && (kept.to(Integer.MAX_VALUE) == 0 || !run.keyspace().mayLackElements(run.key(trim.key())))) {
       list.emit("ltrim");
       run.delete(run.key(trim.key()));
+      return RespValue.OK;
+    }
+    if (count == 0) {
       return RespValue.OK;
     }
     if (list.purge(count - kept.to(count) + kept.from(count),

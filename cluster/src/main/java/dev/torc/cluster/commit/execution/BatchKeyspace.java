@@ -378,6 +378,12 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     state.write(id, () -> copied(state, id), Optional.empty());
   }
 
+  /** A replica may have the record of a key before its elements, such as those that a purge has spared. */
+  @Override
+  public boolean mayLackElements(KeyName key) {
+    return state(key).copy.origin == KeyCopy.Origin.MERGED;
+  }
+
   @Override
   public OptionalInt purgeable(KeyName key) {
     var state = state(key);

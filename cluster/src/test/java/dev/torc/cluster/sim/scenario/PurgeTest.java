@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -62,6 +63,25 @@ class PurgeTest {
     beside("LLEN a", "LTRIM a -1 -1");
 
     assertEachReplicaAnswers("LRANGE a 0 -1", "*1 $1 9");
+  }
+
+  /** A repair, or a later batch such as EXPIRE, brings the record of the key without the spared items. */
+  @ParameterizedTest
+  @CsvSource({"LLEN a, LTRIM a 0 99, *2 $1 8 $1 9", "RPUSH a new, LTRIM a 1 -1, *2 $1 8 $1 9",
+      "LLEN a, LTRIM a 1 0, *0"})
+  void aMergedTrimRemovesSparedItemsThatItsReplicaLacksOnlyIfItsRangeIsEmpty(String first, String trim, String left) {
+    ordered("RPUSH a" + each(" #"));
+    cutOff();
+    ordered("LTRIM a -2 -1");
+    var key = Schedule.key("a");
+    var apart = schedule.cluster.node(APART);
+    StoreStep record = new StoreStep.Merge(key, schedule.cluster.node(0).disk().store().records().get(key));
+    apart.disk().store().perform(List.of(record), apart.moment());
+    merged(first);
+    merged(trim);
+    schedule.cluster.network().heal();
+
+    assertEachReplicaAnswers("LRANGE a 0 -1", left);
   }
 
   private static String each(String words) {
