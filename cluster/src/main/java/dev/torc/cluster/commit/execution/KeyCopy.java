@@ -173,6 +173,11 @@ final class KeyCopy {
 
   boolean isWhole() { return origin == Origin.MERGED ? type == ValueType.STRING : live == summary.count(); }
 
+  /** Whether an element was read. */
+  boolean hasElements() {
+    return !elements.isEmpty();
+  }
+
   /** Null if the element must be read. */
   StoredRecord element(Bytes id) {
     var known = elements.get(id);

@@ -148,7 +148,14 @@ public final class MergedRun {
     keyspace.states().stream().filter(KeyState::isWritten).map(KeyState::merged).forEach(writes::add);
     writes.sort(Comparator.comparing(write -> write instanceof OfElements it
         && it.writes.stream().allMatch(element -> element.content().isTombstone())));
-    return writes.stream().flatMap(write -> write instanceof OfElements it ? it.parts() : Stream.of(write)).toList();
+    return writes.stream()
+        .flatMap(write -> write instanceof OfElements it && !replacesSource(it) ? it.parts() : Stream.of(write))
+        .toList();
+  }
+
+  /** Such a write has no parts. The first one would delete the only copy of the elements in the others. */
+  private boolean replacesSource(OfElements write) {
+    return write.replaces() && copies.get(write.key()).hasElements();
   }
 
   /** The writes must get later dots than this, because the names of new items are made from it. */

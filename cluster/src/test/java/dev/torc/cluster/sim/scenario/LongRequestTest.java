@@ -358,7 +358,30 @@ class LongRequestTest {
     assertThat(List.of(answer(command), answer(writer))).containsExactly(":0", ":1");
   }
 
+  /** After a first part alone, the other members would be lost, also for a repetition of the command. */
+  @Test
+  void aMergedWriteThatReplacesItsSourceIsOneWrite() {
+    begin(3);
+    var client = test.connect(nodes[0]).at(Level.ONE);
+    test.call(client, "SADD {a}all" + numbered(" ", 0, 5_100), "SADD {a}more new");
+    var writes = watchWrites(client);
+
+    assertThat(test.call(client, "SUNIONSTORE {a}all {a}all {a}more")).containsExactly(":5101");
+    assertThat(writes.stream().map(it -> it.writes().size()).toList()).containsExactly(5_101);
+  }
+
   // ---- Helpers.
+
+  private static List<Request.WriteElements> watchWrites(SimConnection client) {
+    var writes = new ArrayList<Request.WriteElements>();
+    client.observedBy(request -> {
+      if (request instanceof Request.WriteElements it) {
+        writes.add(it);
+      }
+      return outcome -> {};
+    });
+    return writes;
+  }
 
   private static String numbered(String prefix, int from, int to) {
     return IntStream.range(from, to).mapToObj(i -> prefix + i).collect(Collectors.joining());
