@@ -604,6 +604,7 @@ final class KeyState {
   MergedRun.Write merged() {
     var root = root();
     var writes = elements(VersionVector.EMPTY).stream()
+        .sorted(Comparator.comparing((Element it) -> it.record().siblings().getFirst().dot()))
         .map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content()))
         .toList();
     if (head.layer == null && (root.isPresent() || writes.isEmpty())) {

@@ -46,7 +46,10 @@ public final class MergedRun {
   /** A string, or a tombstone. */
   public record OfKey(Key key, Content content) implements Write {}
 
-  /** @param replaces whether the elements replace the key, which then gets the expiry */
+  /**
+   * @param writes in the order of the command, so that a part has no item that was pushed after those of a later part
+   * @param replaces whether the elements replace the key, which then gets the expiry
+   */
   public record OfElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, long expiresAtMillis)
       implements
         Write {

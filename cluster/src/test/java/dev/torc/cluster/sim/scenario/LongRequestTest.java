@@ -370,6 +370,20 @@ class LongRequestTest {
     assertThat(writes.stream().map(it -> it.writes().size()).toList()).containsExactly(5_101);
   }
 
+  /** A consumer may pop between two parts. */
+  @ParameterizedTest
+  @CsvSource({"LPUSH", "RPUSH"})
+  void thePartsOfAMergedPushKeepTheOrderOfItsItems(String push) {
+    begin(3);
+    var client = test.connect(nodes[0]).at(Level.ONE);
+    var writes = watchWrites(client);
+
+    assertThat(test.call(client, push + " {a}list" + numbered(" ", 0, 5_100))).containsExactly(":5100");
+    var earliest = writes.stream().map(part -> part.writes().stream()
+        .mapToInt(it -> Integer.parseInt(it.content().value().text())).min().orElseThrow()).toList();
+    assertThat(earliest).containsExactly(0, 1_000, 2_000, 3_000, 4_000, 5_000);
+  }
+
   // ---- Helpers.
 
   private static List<Request.WriteElements> watchWrites(SimConnection client) {
