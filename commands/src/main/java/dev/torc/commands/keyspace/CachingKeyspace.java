@@ -271,6 +271,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public boolean hasChanged(KeyName key) {
+    return inner.hasChanged(key);
+  }
+
+  @Override
   public boolean isAside() { return inner.isAside(); }
 
   @Override

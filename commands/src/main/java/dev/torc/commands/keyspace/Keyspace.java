@@ -106,6 +106,11 @@ public interface Keyspace {
     return false;
   }
 
+  /** Whether the keyspace reads at a weak level, and a write has changed the key between two of its reads. */
+  default boolean hasChanged(KeyName key) {
+    return false;
+  }
+
   /** Whether the run holds up only requests for its own keys. */
   boolean isAside();
 

@@ -139,9 +139,12 @@ public final class OpenString implements Bits.Source {
     return run.keyspace().hasGuessed();
   }
 
-  /** Without a majority, the head may have arrived before a segment. */
+  /**
+   * Without a majority, the head may have arrived before a segment. The number of segments shows that only if it is of
+   * the same state as the head. A write between the two reads may have removed a segment.
+   */
   private boolean lacksOnlyGaps() {
-    return head.gaps() > 0 && run.keyspace().count(key) > head.stored();
+    return (head.gaps() > 0 && run.keyspace().count(key) > head.stored()) || run.keyspace().hasChanged(key);
   }
 
   /** Empty if it is not stored. */

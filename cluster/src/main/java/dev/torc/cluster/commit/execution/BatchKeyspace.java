@@ -219,6 +219,11 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return reads.hasGuessed();
   }
 
+  @Override
+  public boolean hasChanged(KeyName key) {
+    return state(key).copy.hasLaterPart();
+  }
+
   // ---- Keys.
 
   @Override

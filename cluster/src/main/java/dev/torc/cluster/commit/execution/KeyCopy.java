@@ -73,6 +73,7 @@ final class KeyCopy {
   /** For each page that continues a fetched range: how many pages of that range were fetched before. */
   private final Map<Selected, Integer> continued = new LinkedHashMap<>(0);
   private int pagesByPlace;
+  private boolean hasLaterPart;
   private long live;
   private long bytes;
 
@@ -103,7 +104,13 @@ final class KeyCopy {
     return origin == Origin.MERGED || seen.summary().fingerprint(key, seen.record()) == fingerprint;
   }
 
+  /** Whether a part of a merged copy is of a later state than its record. */
+  boolean hasLaterPart() {
+    return hasLaterPart;
+  }
+
   void add(Selected selected, StoreAnswer.Seen seen) {
+    hasLaterPart |= origin == Origin.MERGED && !root.version().covers(seen.record().version());
     summary = seen.summary();
     bytes += bytes(seen);
     if (selected instanceof Selected.Ids some) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Draws and searches on the merged path. */
+/** Draws, searches and gaps of bitmaps on the merged path. */
 class MergedPositionsTest {
   private static final int SIZE = 60;
 
@@ -44,6 +44,23 @@ class MergedPositionsTest {
     assertThat(Stream.of(merged(draw + " k 12").split(" ")).filter(word -> word.startsWith("m"))).hasSize(12)
         .doesNotHaveDuplicates();
     assertThat(listed).isBetween(12L, 3 * 12L);
+  }
+
+  @Test
+  void aGapIsReadBesideAWriteThatRemovesASegment() {
+    schedule.cluster.useSegments();
+    schedule.call(schedule.connect(0), "SETBIT k 0 1", "SETBIT k 100 1");
+    schedule.pass(500);
+    var counts = schedule.hold(StoreStep.FetchRange.class, 1);
+    var replies = schedule.pipe(schedule.connect(1).at(Level.ONE), "GETBIT k 40");
+    counts.awaitOne();
+
+    assertThat(schedule.call(schedule.connect(0), "SETBIT k 0 0")).containsExactly(":1");
+    schedule.pass(500);
+    counts.release();
+
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly(":0");
   }
 
   @Test
