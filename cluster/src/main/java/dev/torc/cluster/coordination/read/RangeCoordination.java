@@ -12,6 +12,8 @@ import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
@@ -44,7 +46,7 @@ public final class RangeCoordination extends CompositeCoordination {
   private static final int ELEMENTS_OF_PAGE = 1_000;
 
   private final Request.Read read;
-  private final Selected.Range range;
+  private Selected.Range range;
   /** The ids of elements in which the replicas may differ. */
   private final TreeSet<Bytes> apart = new TreeSet<>();
   private int attempts;
@@ -98,6 +100,8 @@ public final class RangeCoordination extends CompositeCoordination {
     } else if (!surveys.isEmpty() && !isCounting && surveys.stream().mapToLong(Survey::sum).distinct().count() == 1) {
       sum = surveys.getFirst().sum() ^ sum(found.record());
       finish(found, merge.with(surveys.getFirst()), context);
+    } else if (!surveys.isEmpty() && range.isByPlace() && range.limit() > 0 && range.skipped() > 0) {
+      drawNear(found, surveys.getFirst(), context);
     } else if (attempts < ATTEMPTS && (surveys.isEmpty() || range.needsSum()
         || merge.isOpen(surveys, attempts < ATTEMPTS_FOR_CHANGES))) {
       attempts++;
@@ -112,6 +116,20 @@ public final class RangeCoordination extends CompositeCoordination {
     } else {
       finish(Refusals.differingElements(), context);
     }
+  }
+
+  /**
+   * Only a random draw skips elements by their places. It needs no exact rank. So one replica chooses the place, and R
+   * replicas list the elements from there. That needs no equal sums.
+   */
+  private void drawNear(Outcome.Found found, Survey chosen, EventContext context) {
+    if (chosen.listed().isEmpty()) {
+      finish(found, RangeMerge.NOTHING, context);
+      return;
+    }
+    range = new Selected.Range(range.type(), Optional.of(Selected.Range.orderByPlace(chosen.listed().getFirst().id())),
+        range.to(), false, 0, range.limit(), List.of(), true, OptionalLong.empty());
+    survey(context);
   }
 
   private void page(int fromPlace, EventContext context) {

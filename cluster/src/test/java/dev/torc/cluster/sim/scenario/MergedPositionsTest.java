@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -17,16 +18,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Draws, searches and gaps of bitmaps on the merged path. */
 class MergedPositionsTest {
   private static final int SIZE = 60;
+  private static final String MERGING = SimConnection.MERGED + "k";
 
   private long listed;
+  /** Whether two answers at an offset never have the same sum, as beside steady writers. */
+  private boolean sumsDiffer;
   private final Schedule schedule = new Schedule() {
     @Override
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
       var answer = super.perform(store, step, now);
       listed += answer instanceof StoreAnswer.HeldRange held ? held.others().listed().size() : 0;
-      return answer;
+      return sumsDiffer && answer instanceof StoreAnswer.HeldRange page && page.others().count() > 0
+          && !page.others().listed().isEmpty()
+              ? new StoreAnswer.HeldRange(page.record(), page.others().withSum(listed))
+              : answer;
     }
-  }.begin(3, false, "k").withQuickDisks();
+  }.begin(3, false, "k", MERGING).withQuickDisks();
 
   private void fill(String command, String each) {
     schedule.call(schedule.connect(0).at(Level.ALL), command + " k "
@@ -44,6 +51,18 @@ class MergedPositionsTest {
     assertThat(Stream.of(merged(draw + " k 12").split(" ")).filter(word -> word.startsWith("m"))).hasSize(12)
         .doesNotHaveDuplicates();
     assertThat(listed).isBetween(12L, 3 * 12L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SADD, m#, SRANDMEMBER", "HSET, m# v, HRANDFIELD"})
+  void aDrawNeedsNoEqualReplicas(String command, String each, String draw) {
+    schedule.call(schedule.connect(0).at(Level.ALL), command + " " + MERGING + " "
+        + IntStream.range(0, SIZE).mapToObj(i -> each.replace("#", "" + i)).collect(Collectors.joining(" ")));
+    sumsDiffer = true;
+
+    var reply = schedule.call(schedule.connect(1).at(Level.QUORUM), draw + " " + MERGING + " 12").getFirst();
+
+    assertThat(reply).startsWith("*12 ");
   }
 
   @Test
