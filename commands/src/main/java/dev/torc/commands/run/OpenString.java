@@ -117,6 +117,7 @@ public final class OpenString implements Bits.Source {
   }
 
   private SparseBytes part(int from, int to) {
+    run.keyspace().onWork(0, (long) to - from);
     var parts = SparseBytes.zeros(length());
     if (!hasSegments()) {
       return parts.put(from, root.orElseThrow().payload().slice(from, to));

@@ -38,7 +38,7 @@ public record Strings(CommandRun run) {
       case DataCommand.Get get -> read(get.key(), RespValue::bulk, RespValue.NIL);
       case DataCommand.StrLen it -> RespValue.integer(view(it.key()).length());
       case DataCommand.GetRange it -> range(it);
-      case DataCommand.Digest it -> read(it.key(), value -> RespValue.bulk(Xxh3.hex(value)), RespValue.NIL);
+      case DataCommand.Digest it -> read(it.key(), this::digest, RespValue.NIL);
       case DataCommand.MGet get -> readAll(get.keys());
       case DataCommand.Set set -> set(set.key(), set.value(), set.expiry());
       case DataCommand.MSet set -> setAll(set.entries());
@@ -91,6 +91,11 @@ public record Strings(CommandRun run) {
 
   private RespValue read(Bytes key, Function<Bytes, RespValue> present, RespValue absent) {
     return run.readString(key).map(Root::value).map(present).orElse(absent);
+  }
+
+  private RespValue digest(Bytes value) {
+    run.keyspace().onWork(0, value.size());
+    return RespValue.bulk(Xxh3.hex(value));
   }
 
   private Optional<Root> readWhole(Bytes key) {

@@ -84,6 +84,20 @@ class LongRequestTest {
     assertThat(test.count(Effect.Event.COMMAND_ASIDE)).isOne();
   }
 
+  @ParameterizedTest
+  @CsvSource({"BITCOUNT {a}text", "DIGEST {a}text"})
+  void eachPassOverALargeStringCountsAsWork(String line) {
+    begin(3);
+    answer(test.send(nodes[0], "SET {a}text " + "x".repeat(100_000)));
+
+    var steps = Collections.nCopies(400, SimPrograms.step(line));
+    var sent = test.send(nodes[0],
+        SimPrograms.request(0, List.of(Program.of(0, new Program.Transaction(List.of(), steps)))));
+
+    assertThat(answer(sent)).startsWith("*400 ");
+    assertThat(test.count(Effect.Event.COMMAND_ASIDE)).isOne();
+  }
+
   @Test
   void aMediumCommandRunsOnceAsideWithoutAClaimOrAnotherId() {
     begin(3);
