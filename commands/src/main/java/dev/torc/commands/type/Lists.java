@@ -14,12 +14,16 @@ import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Commands on lists. A search reads from its end of the list up to its last match. */
 public record Lists(CommandRun run) {
+  /** One count may be a read from another node. It costs as much as so many items of a page. */
+  private static final int ITEMS_FOR_COUNT = 32;
+
   public RespValue execute(ListCommand command) {
     return switch (command) {
       case ListCommand.Range range -> {
@@ -83,12 +87,42 @@ public record Lists(CommandRun run) {
     var found = new ArrayList<RespValue>();
     var last = isFromRight ? SortPosition.END : SortPosition.FIRST;
     long index = isFromRight ? list.count() : 0;
-    for (var item : list.search(position.search())) {
-      index += isFromRight ? -list.countBetween(item.position(), last) : list.countBetween(last, item.position());
+    var matches = list.search(position.search());
+    var passed = passIfDense(list, matches, isFromRight);
+    for (var item : matches) {
+      if (passed.isPresent() && !found.isEmpty()) {
+        index += stepsTo(item.position(), passed.get(), isFromRight);
+      } else {
+        index += isFromRight ? -list.countBetween(item.position(), last) : list.countBetween(last, item.position());
+      }
       last = item.position();
       found.add(RespValue.integer(index));
     }
     return position.isArray() ? RespValue.array(found) : found.stream().findFirst().orElse(RespValue.NIL);
+  }
+
+  /** The items behind the first match, if pages of them cost less than one count for each match. */
+  private static Optional<Iterator<KeyElement>> passIfDense(OpenCollection list, List<KeyElement> matches,
+      boolean isFromRight) {
+    if (matches.size() <= ITEMS_FOR_COUNT) {
+      return Optional.empty();
+    }
+    var first = matches.getFirst().position();
+    var last = matches.getLast().position();
+    long span = isFromRight ? list.countBetween(last, first) : list.countBetween(first, last);
+    return span > (long) ITEMS_FOR_COUNT * matches.size()
+        ? Optional.empty()
+        : Optional.of(list.inOrder(isFromRight ? first : first.next(), isFromRight, 0).iterator());
+  }
+
+  /** Negative from the right. */
+  private static long stepsTo(SortPosition match, Iterator<KeyElement> items, boolean isFromRight) {
+    int direction = isFromRight ? -1 : 1;
+    long steps = direction;
+    while (items.hasNext() && items.next().position().compareTo(match) * direction < 0) {
+      steps += direction;
+    }
+    return steps;
   }
 
   private static String pushEvent(ListCommand.Side side) {

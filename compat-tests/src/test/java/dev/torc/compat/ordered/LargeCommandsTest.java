@@ -51,7 +51,7 @@ class LargeCommandsTest {
   }
 
   @Test
-  void aStoredResultIsTrimmedInParts() {
+  void aStoredResultIsTrimmed() {
     assertThat(client.number("ZUNIONSTORE", other, 1, key)).isEqualTo(SIZE);
     assertThat(client.number("ZREMRANGEBYRANK", other, 1, -2)).isEqualTo(SIZE - 2);
     assertThat(client.call("ZRANGE", other, 0, -1)).isEqualTo(List.of("m0", "m11999"));

@@ -21,12 +21,14 @@ class MergedPositionsTest {
   private static final String MERGING = SimConnection.MERGED + "k";
 
   private long listed;
+  private int ranges;
   /** Whether two answers at an offset never have the same sum, as beside steady writers. */
   private boolean sumsDiffer;
   private final Schedule schedule = new Schedule() {
     @Override
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
       var answer = super.perform(store, step, now);
+      ranges += answer instanceof StoreAnswer.HeldRange ? 1 : 0;
       listed += answer instanceof StoreAnswer.HeldRange held ? held.others().listed().size() : 0;
       return sumsDiffer && answer instanceof StoreAnswer.HeldRange page && page.others().count() > 0
           && !page.others().listed().isEmpty()
@@ -63,6 +65,17 @@ class MergedPositionsTest {
     var reply = schedule.call(schedule.connect(1).at(Level.QUORUM), draw + " " + MERGING + " 12").getFirst();
 
     assertThat(reply).startsWith("*12 ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1, 3", "-1, 178, -3"})
+  void manyMatchesNeedFewReads(int rank, int first, int step) {
+    fill("RPUSH", "a# x b#");
+    ranges = 0;
+
+    assertThat(merged("LPOS k x RANK " + rank + " COUNT 0")).isEqualTo("*" + SIZE
+        + IntStream.range(0, SIZE).mapToObj(i -> " :" + (first + i * step)).collect(Collectors.joining()));
+    assertThat(ranges).isLessThan(SIZE / 3);
   }
 
   @Test
