@@ -26,8 +26,8 @@ import java.util.stream.Stream;
  * <p>
  * <b>Keys.</b> A run of seconds would find its keys changed each time. So a request in a lane <em>holds</em> its first
  * keys: this executor runs no other write of them. Beyond its trial it also has a {@link KeyClaim} against other
- * executors. A request that only reads does neither until a write has spoilt a run. A read waits for a run only if
- * it must remove what has expired.
+ * executors. A request that only reads does neither until a write has spoilt a run. A read waits for a run only if it
+ * must remove what has expired.
  */
 final class LongRequests {
   private static final int MAX_CLAIMED_KEYS = 128;

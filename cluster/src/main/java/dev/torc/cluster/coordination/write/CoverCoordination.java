@@ -58,7 +58,8 @@ final class CoverCoordination extends CompositeCoordination {
       case Outcome.Refused refused when part == SWAP && refused.reason() == Outcome.Reason.WRONG_TYPE ->
         finish(first, context);
       // Contention means that batches have written the key since the read.
-      case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION -> writeAgain(context);
+      case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION ->
+        writeAgain(context);
       case Outcome.Refused refused ->
         finish(new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated"), context);
       default -> finish(outcome, context);
