@@ -119,7 +119,7 @@ public record Lists(CommandRun run) {
   private static long stepsTo(SortPosition match, Iterator<KeyElement> items, boolean isFromRight) {
     int direction = isFromRight ? -1 : 1;
     long steps = direction;
-    while (items.hasNext() && items.next().position().compareTo(match) * direction < 0) {
+    while (items.hasNext() && Integer.signum(items.next().position().compareTo(match)) == -direction) {
       steps += direction;
     }
     return steps;
