@@ -9,6 +9,7 @@ import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.nio.ByteBuffer;
@@ -81,7 +82,7 @@ final class IndexEntry {
     return switch (kind(entry)) {
       case WHOLE -> entry.length - HEAD_BYTES == Selected.Range.sizeOf(valueHash)
           && Selected.Range.hashOf(value(entry)) == valueHash;
-      case HASHED, PUBLISHED_HASHED -> ByteBuffer.wrap(entry).getLong(HEAD_BYTES) == valueHash;
+      case HASHED, PUBLISHED_HASHED -> BigEndian.read(Bytes.of(entry), HEAD_BYTES) == valueHash;
       default -> true;
     };
   }

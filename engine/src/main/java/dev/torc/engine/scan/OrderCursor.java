@@ -33,7 +33,7 @@ abstract class OrderCursor implements AutoCloseable {
 
   abstract State state();
 
-  /** The {@link IndexEntry} of the element. */
+  /** The {@link IndexEntry} of the element. The array is valid until the next move. */
   byte[] entry() {
     return IndexEntry.ASK_RECORD;
   }
@@ -175,6 +175,7 @@ abstract class OrderCursor implements AutoCloseable {
     private final TableCursor entries;
     private boolean hasBegun;
     private long checkedDeletions;
+    private byte[] lastEntry = IndexEntry.ASK_RECORD;
 
     // Each is null until it is asked for.
     private Bytes order;
@@ -242,7 +243,8 @@ abstract class OrderCursor implements AutoCloseable {
 
     @Override
     byte[] entry() {
-      entry = entry == null ? entries.value() : entry;
+      entry = entry == null ? entries.value(lastEntry) : entry;
+      lastEntry = entry;
       return entry;
     }
 

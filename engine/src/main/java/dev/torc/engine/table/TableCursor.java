@@ -55,6 +55,11 @@ public final class TableCursor implements AutoCloseable {
     return entries.value();
   }
 
+  /** As {@link #value()}, but overwrites and returns this array if it has the length of the value. */
+  public byte[] value(byte[] reusable) {
+    return entries.value(reusable) == reusable.length ? reusable : entries.value();
+  }
+
   @Override
   public void close() {
     entries.close();

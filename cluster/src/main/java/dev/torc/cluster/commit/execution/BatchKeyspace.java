@@ -472,8 +472,13 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return new OrderedElements(state, selected -> partIfThere(state, selected));
   }
 
+  /** A search that must pass a long list moves aside before it has passed anything. */
   @Override
   public void search(KeyName key, Search search, Consumer<KeyElement> found) {
+    int length = count(key);
+    if (length > SHORT_WORK && search.passesAll(length)) {
+      checkpoint(true);
+    }
     ordered(key).search(search, reads.format() > Format.FOURTH, found);
   }
 
