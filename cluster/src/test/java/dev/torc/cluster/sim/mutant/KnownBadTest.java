@@ -163,6 +163,7 @@ class KnownBadTest {
         HintMutants.CountsAtAQuorum::new),
     SLOPPY_IS_ONE(Invariant.SLOPPY_IS_QUORUM, HintMutants.SloppyIsOne::new),
     TAKES_LATE_FOR_SILENT(Invariant.SLOPPY_IS_QUORUM, HintMutants.TakesLateForSilent::new),
+    TAKES_FAR_FOR_SILENT(Invariant.DISTANCE_IS_NO_FAULT, HintMutants.TakesLateForSilent::new, Run.REQUIREMENTS),
     TAKES_ONE_FOR_A_SLOPPY_QUORUM(Invariant.READS_SEE_WRITES, HintMutants.TakesOneForASloppyQuorum::new),
     HINT_DROPPED_UNDER_WAY(Invariant.HINTS_REACH_THEIR_OWNER,
         HintMutants.DropsWhatIsUnderWay::new),
