@@ -43,7 +43,8 @@ class ProgramLimitsTest {
   @ParameterizedTest
   @ValueSource(strings = {"local s, t = string.rep('x', 1e6), {} for i = 1, 1000 do t[i] = s end return t",
       "local t = {1} for i = 1, 30 do t = {t, t} end return t", "redis.call('set', KEYS[1], string.rep('x', 6e7))",
-      "for i = 1, 100 do redis.call('setrange', KEYS[1] .. i, 1e7, 'x') end", SLOW_PATTERN, "while true do end"})
+      "local s = string.rep('x', 1e7) for i = 1, 100 do redis.call('setrange', KEYS[1] .. i, 0, s) end", SLOW_PATTERN,
+      "while true do end"})
   void aScriptBeyondALimitIsRefusedAndWritesNothing(String script) {
     assertRefused(client.attempt("EVAL", "redis.call('set', KEYS[1], 1) " + script, 1, key));
     assertThat(client.call("KEYS", key + "*")).isEqualTo(List.of());
