@@ -33,6 +33,7 @@ import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.console.ConsoleRoutes;
 import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.gossip.ClusterView;
+import dev.torc.verticles.gossip.GossipSocket;
 import dev.torc.verticles.gossip.GossipVerticle;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.StateFetch;
@@ -53,6 +54,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
+import io.vertx.core.datagram.DatagramSocket;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -122,7 +124,7 @@ public final class TorcNode {
     var opening = vertx.executeBlocking(() -> open(config, registry, open, key, NodeClock.of(vertx)));
     opening.compose(opened -> {
       var node = new TorcNode(vertx, opened.state, listener);
-      return node.deploy(opened, registry).map(node);
+      return GossipSocket.open(vertx).compose(socket -> node.deploy(opened, socket, registry)).map(node);
     }).onSuccess(started::complete).onFailure(failure -> {
       var closing = opening.succeeded()
           ? new TorcNode(vertx, opening.result().state, listener).stop()
@@ -230,7 +232,7 @@ public final class TorcNode {
         saved.map(PoliciesFile::decode).orElse(PolicyTable.EMPTY));
   }
 
-  private Future<?> deploy(Opened opened, PrometheusMeterRegistry registry) {
+  private Future<?> deploy(Opened opened, DatagramSocket socket, PrometheusMeterRegistry registry) {
     var config = state.config();
     var metrics = new NodeMetrics(registry);
     metrics.watch(state);
@@ -239,7 +241,7 @@ public final class TorcNode {
     metrics.watch(loopFigures);
     fitness = new OwnFitness(state, opened.isFounding, relay.load());
     var current = Promise.<Void>promise();
-    gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
+    gossip = new GossipVerticle(opened.gossiper, state.shared(), socket,
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
             config.cluster().replicas(),

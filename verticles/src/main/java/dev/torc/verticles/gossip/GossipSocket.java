@@ -1,0 +1,29 @@
+package dev.torc.verticles.gossip;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.datagram.DatagramSocket;
+import io.vertx.core.internal.VertxInternal;
+
+/**
+ * Opens the socket of gossip on the thread that accepts connections, which is nearly idle. Vert.x reads one datagram in
+ * each turn of an event loop, and a turn of a busy loop can last a second. There, a node would hear no member.
+ */
+public final class GossipSocket {
+  private GossipSocket() {}
+
+  /** The result completes on the context of the caller. */
+  public static Future<DatagramSocket> open(Vertx vertx) {
+    var owner = (VertxInternal) vertx;
+    var opened = owner.<DatagramSocket>promise();
+    var acceptor = owner.contextBuilder().withEventLoop(owner.acceptorEventLoopGroup().next()).build();
+    acceptor.runOnContext(nothing -> {
+      try {
+        opened.complete(vertx.createDatagramSocket());
+      } catch (RuntimeException failed) {
+        opened.fail(failed);
+      }
+    });
+    return opened.future();
+  }
+}
