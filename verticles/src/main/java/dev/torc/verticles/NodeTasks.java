@@ -150,7 +150,8 @@ final class NodeTasks {
 
   private static CatchUp catchUp(NodeState node, CatchUpReport report) {
     var engine = node.engine();
-    var config = CatchUpConfig.of(node.config().request().maxTimeoutMillis(), node.config().maxClockSkewMillis(),
+    var config = CatchUpConfig.of(node.config().peer().queueLimitBytes() / 2,
+        node.config().request().maxTimeoutMillis(), node.config().maxClockSkewMillis(),
         node.config().antiEntropy().maxBytesPerSecond(), node.config().topology().maxBytesPerSecond());
     return new CatchUp(config, engine.slots(), engine.trees(), () -> node.view().replicaCounts(),
         engine.disks()::known, report);

@@ -14,10 +14,9 @@ import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -37,21 +36,15 @@ import java.util.stream.IntStream;
  * If the replica may have lost its votes on batches as well, or is to own the slot, {@link Fencing} comes first.
  *
  * <p>
- * Neighbouring slots with the same replicas form a {@link Stretch}. A few stretches are open at a time, and all share
- * one {@link Pace}. It slows down when the stores answer later, so requests of clients keep their latency. A failed
- * stretch is tried again later. If too few other replicas can be reached, the node waits. It also waits while a slot
+ * Neighbouring slots with the same replicas form a {@link RangeCatchUp}. Several ranges are open at a time, and
+ * their pages share one {@link CopyWindow}. A failed range is tried again later. If too few other replicas can be reached, the node waits. It also waits while a slot
  * has no {@link Proof}: until a replica is back with its data, or the operator accepts the loss.
  */
 public final class CatchUp implements BackgroundTask {
-  /** The slots that move at a time are enough for many such stretches, which wait for their answers together. */
-  private static final int USUAL_STRETCH = 16;
-  /** One comparison has the hashes of a whole stretch. */
-  private static final int LONGEST_STRETCH = TreeStep.Compare.MAX_NODES / TreeNodes.parts(0).size();
-  /**
-   * More slots than so many stretches hold move at once only if they are almost empty. Their stretches are then longer,
-   * because each costs some round trips however little it holds.
-   */
-  private static final int STRETCHES_OF_A_MOVE = 16;
+  /** One comparison has the hashes of a whole range. */
+  static final int RANGE_SLOTS = TreeStep.Compare.MAX_NODES / TreeNodes.parts(0).size();
+  /** So many ranges may wait for their fence, their first comparison, or the window. */
+  private static final int RANGES_AHEAD = 16;
   private static final long AFTER_FAILURE_MILLIS = 1_000;
   static final long LOOK_MILLIS = 1_000;
   /** After this time, slots are looked for again if the others are being worked on. */
@@ -63,12 +56,11 @@ public final class CatchUp implements BackgroundTask {
   private final Supplier<KnownDisks> disks;
   private final Supplier<List<Integer>> replicas;
   private final Consumer<CatchUpState> listener;
-  private final Pace pace;
+  private final ByteRate rate;
   /** For the slots that this node is to own. */
-  private final Pace movingPace;
-  private final List<Stretch> open = new ArrayList<>();
-  private final PageSize pageSize;
-  private int longestStretch = USUAL_STRETCH;
+  private final ByteRate movingRate;
+  private final List<RangeCatchUp> open = new ArrayList<>();
+  private final CopyWindow window;
   private int cursor;
   private boolean isStarted;
   /** The era of the last loss that was seen. */
@@ -102,9 +94,9 @@ public final class CatchUp implements BackgroundTask {
     this.trees = trees;
     this.replicas = replicas;
     this.listener = listener;
-    this.pageSize = new PageSize(config, open::size);
-    this.pace = new Pace(config.maxBytesPerSecond(), true);
-    this.movingPace = new Pace(config.maxMovedBytesPerSecond());
+    this.window = new CopyWindow(config);
+    this.rate = new ByteRate(config.maxBytesPerSecond());
+    this.movingRate = new ByteRate(config.maxMovedBytesPerSecond());
   }
 
   @Override
@@ -121,9 +113,8 @@ public final class CatchUp implements BackgroundTask {
       nextLookMillis = now + LOOK_MILLIS;
       listener.accept(state(context));
     }
-    List.copyOf(open).forEach(stretch -> stretch.onTick(context));
-    // The first stretch gets the pace first, so they take turns.
-    Collections.rotate(open, -1);
+    // The oldest range gets the window first. So slots become whole early, and the store's new files hardly overlap.
+    List.copyOf(open).forEach(range -> range.onTick(context));
     if (slots.isCatchingUp() && !context.ring().isEmpty() && now >= notBeforeMillis) {
       begin(replicas.get(), context);
     }
@@ -140,20 +131,12 @@ public final class CatchUp implements BackgroundTask {
     unproven = state.unproven();
   }
 
-  /**
-   * Open stretches depend on the owners of their slots. If these have changed, the stretches are dropped and started
-   * again.
-   */
+  /** Open ranges depend on the owners of their slots. If these have changed, the ranges are started again. */
   @Override
   public void onRing(TaskContext context) {
-    open.removeIf(stretch -> stretch.isOutdated(context.ring()));
-    context.ring().topology().ifPresent(it -> {
-      movingPace.limitTo(it.terms().maxBytesPerSecond());
-      long moving = IntStream
-          .iterate(it.moving().next(0), slot -> slot < Slot.COUNT, slot -> it.moving().next(slot + 1))
-          .count();
-      longestStretch = Math.clamp(moving / STRETCHES_OF_A_MOVE, USUAL_STRETCH, LONGEST_STRETCH);
-    });
+    open.forEach(range -> range.onRing(context.ring()));
+    open.removeIf(RangeCatchUp::isDropped);
+    context.ring().topology().ifPresent(it -> movingRate.limitTo(it.terms().maxBytesPerSecond()));
     nextLookMillis = 0;
   }
 
@@ -162,8 +145,8 @@ public final class CatchUp implements BackgroundTask {
     int from = cursor;
     int looked = 0;
     boolean lacksSources = false;
-    boolean mayAsk = mayAsk(context);
-    while (looked < Slot.COUNT && mayAsk) {
+    long room = room(context);
+    while (looked < Slot.COUNT && room > 0) {
       int slot = (from + looked) % Slot.COUNT;
       var sources = mayBegin(slot, factors, context) ? sources(slot, factors, context) : null;
       if (sources == null) {
@@ -175,7 +158,7 @@ public final class CatchUp implements BackgroundTask {
       if (!lacksProof(slot, sources) && sources.areEnough(context::isLive, node -> false)) {
         cursor = end % Slot.COUNT;
         open(slot, end, sources, context);
-        mayAsk = mayAsk(context);
+        room--;
       } else {
         lacksSources = true;
       }
@@ -189,9 +172,13 @@ public final class CatchUp implements BackgroundTask {
     return unproven.contains(slot) && !slots.isLossAccepted(slot) && !sources.proofs().isEmpty();
   }
 
-  private boolean mayAsk(TaskContext context) {
-    return open.size() < config.atOnce() && pace.mayAsk(context.now().steadyMillis())
-        && movingPace.mayAsk(context.now().steadyMillis());
+  /** How many more ranges may begin now. */
+  private long room(TaskContext context) {
+    long now = context.now().steadyMillis();
+    boolean isFull = !rate.hasRoom(now) || !movingRate.hasRoom(now)
+        || open.stream().mapToLong(RangeCatchUp::rowBytes).sum() > config.windowBytes();
+    long ahead = RANGES_AHEAD - open.stream().filter(RangeCatchUp::isAhead).count();
+    return isFull ? 0 : Math.min(ahead, config.atOnce() - open.size());
   }
 
   private Sources sources(int slot, List<Integer> factors, TaskContext context) {
@@ -234,7 +221,7 @@ public final class CatchUp implements BackgroundTask {
       IntStream.range(0, Slot.COUNT).forEach(other -> noteLoss(other, factors, context));
     }
     noteLoss(slot, factors, context);
-    return !slots.awaitsSalvage(slot) && open.stream().noneMatch(stretch -> stretch.range().covers(slot));
+    return !slots.awaitsSalvage(slot) && open.stream().noneMatch(it -> it.range().covers(slot));
   }
 
   private void noteLoss(int slot, List<Integer> factors, TaskContext context) {
@@ -246,10 +233,10 @@ public final class CatchUp implements BackgroundTask {
     }
   }
 
-  /** The end of the stretch that starts at the slot, exclusive. */
+  /** The end of the range that starts at the slot, exclusive. */
   private int end(int slot, Sources sources, List<Integer> factors, TaskContext context) {
     int end = slot + 1;
-    while (end < Math.min(Slot.COUNT, slot + longestStretch) && slots.lacking(end).equals(slots.lacking(slot))
+    while (end < Math.min(Slot.COUNT, slot + RANGE_SLOTS) && slots.lacking(end).equals(slots.lacking(slot))
         && unproven.contains(end) == unproven.contains(slot) && slots.isLossAccepted(end) == slots.isLossAccepted(slot)
         && mayBegin(end, factors, context) && sources(end, factors, context).equals(sources)) {
       end++;
@@ -258,22 +245,22 @@ public final class CatchUp implements BackgroundTask {
   }
 
   private void open(int from, int end, Sources sources, TaskContext context) {
-    var stretch = new Stretch(config, new SlotRange(from, end - 1), slots.lacking(from), sources, trees,
-        sources.needed() == Needed.HALF_OF_OWNERS ? movingPace : pace, pageSize, context.ring().epoch(), this::onEnded);
-    open.add(stretch);
-    stretch.claimFor(disks.get().of(context.self()).latest());
+    var catchUp = new RangeCatchUp(config, new SlotRange(from, end - 1), slots.lacking(from), sources, trees,
+        sources.needed() == Needed.HALF_OF_OWNERS ? movingRate : rate, window, context.ring().epoch(), this::onEnded);
+    open.add(catchUp);
+    catchUp.claimFor(disks.get().of(context.self()).latest());
     boolean needsFence = slots.lacking(from).lacksPromises() || slots.wholeness(from).isWhole();
-    stretch.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), slots.isLossAccepted(from),
+    catchUp.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), slots.isLossAccepted(from),
         context);
   }
 
-  private void onEnded(Stretch stretch, boolean isWhole, TaskContext context) {
-    records += stretch.records();
-    if (isWhole && stretch.hasLostSynced() && replicas.get().contains(1)) {
-      soleSlots += (int) IntStream.rangeClosed(stretch.range().from(), stretch.range().to())
+  private void onEnded(RangeCatchUp catchUp, boolean isWhole, TaskContext context) {
+    records += catchUp.records();
+    if (isWhole && catchUp.hasLostSynced() && replicas.get().contains(1)) {
+      soleSlots += (int) IntStream.rangeClosed(catchUp.range().from(), catchUp.range().to())
           .filter(slot -> isOwned(slot, List.of(1), context)).count();
     }
-    if (open.remove(stretch) && !isWhole) {
+    if (open.remove(catchUp) && !isWhole) {
       notBeforeMillis = context.now().steadyMillis() + AFTER_FAILURE_MILLIS;
     }
   }

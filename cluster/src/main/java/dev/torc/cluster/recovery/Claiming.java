@@ -13,52 +13,50 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Has the sources store that a new disk claims the slots of a stretch, before these count as whole. A whole slot may be
+ * Has the sources store that a new disk claims a range of slots, before these count as whole. A whole slot may be
  * reaped, and gets votes. So a former disk that returns must not be salvaged there, although the new disk is gone by
  * then. The new disk also stores the claims that the sources know, because its own answers count from now on.
  */
 final class Claiming {
-  private final Stretch stretch;
+  private final RangeCatchUp catchUp;
   private final SlotSet slots;
   private final TreeSet<NodeId> witnesses = new TreeSet<>();
   private KnownDisks learned = KnownDisks.NONE;
   private boolean isStored;
 
-  Claiming(Stretch stretch) {
-    this.stretch = stretch;
-    this.slots = SlotSet.of(List.of(stretch.range()));
+  Claiming(RangeCatchUp catchUp) {
+    this.catchUp = catchUp;
+    this.slots = SlotSet.of(List.of(catchUp.range()));
   }
 
-  /** @param then follows when the claim is stored; otherwise the stretch fails */
+  /** @param then follows when the claim is stored; otherwise the range fails */
   void begin(Disk own, TaskContext context, Consumer<TaskContext> then) {
-    var told = KnownDisks.NONE.about(stretch.sources()).with(context.self(), Disks.of(own.claiming(slots)));
-    for (var source : stretch.sources().stream().filter(context::isLive).toList()) {
-      stretch.waitsForLocks();
-      stretch.ask(source, new DiskStep.Witness(told), context, answer -> {
+    var told = KnownDisks.NONE.about(catchUp.sources()).with(context.self(), Disks.of(own.claiming(slots)));
+    for (var source : catchUp.sources().stream().filter(context::isLive).toList()) {
+      catchUp.ask(source, new DiskStep.Witness(told), context, answer -> {
         if (answer instanceof StoreAnswer.Witnessed(var known)) {
           witnesses.add(source);
           learned = learned.merge(known);
         }
       });
     }
-    stretch.then(later -> {
-      if (stretch.areEnough(witnesses::contains, source -> false, later)) {
+    catchUp.then(later -> {
+      if (catchUp.areEnough(witnesses::contains, source -> false, later)) {
         store(later, then);
       } else {
-        stretch.fail(later);
+        catchUp.fail(later);
       }
     });
   }
 
   private void store(TaskContext context, Consumer<TaskContext> then) {
-    stretch.waitsForLocks();
-    stretch.ask(context.self(), new DiskStep.Claim(slots, learned), context,
+    catchUp.ask(context.self(), new DiskStep.Claim(slots, learned), context,
         answer -> isStored = answer instanceof StoreAnswer.Witnessed);
-    stretch.then(later -> {
+    catchUp.then(later -> {
       if (isStored) {
         then.accept(later);
       } else {
-        stretch.fail(later);
+        catchUp.fail(later);
       }
     });
   }

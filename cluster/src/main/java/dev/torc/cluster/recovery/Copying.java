@@ -1,197 +1,126 @@
 package dev.torc.cluster.recovery;
 
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.SlotAnswer;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanRanges;
+import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.TaskContext;
-import dev.torc.cluster.wire.record.RecordCodec;
-import dev.torc.protocol.binary.MalformedException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
- * Copies the records of a stretch, or of some of its slots, from the other replicas. One replica sends all its records,
- * page by page. The others only compare the hashes of these records with their trees, and send the slots that differ.
- * So each record is read by one replica and sent once. Different stretches use different replicas for the full copy. A
- * replica whose trees cannot be compared sends all its records, too.
+ * Brings the records of a slot range from the other replicas, in rounds. The sources compare their trees with what this
+ * node holds. A source without a difference is <em>covered</em>. The first other one sends the leaves that differ, and
+ * is covered then. So an empty node gets each record once, and a copy that was interrupted goes on where it was.
+ *
+ * <p>
+ * This node's trees must come from records that were read since the disk was opened ({@link Trees#isRead}). Older trees
+ * may still contain the lost records. Without such trees, only the records of this copy count as held.
+ *
+ * <p>
+ * A source that cannot compare sends all its records. One that cannot send may still be covered by a comparison.
  */
 final class Copying {
-  /** After this many slots, another replica sends the full copy. */
-  private static final int SLOTS_A_TURN = 16;
+  /** Approximate bytes for each node of a tree that is sent. */
+  private static final int SHOWN_BYTES = 12;
 
-  private final Stretch stretch;
-  private final List<SlotRange> ranges;
-  /** The replicas that may send the full copy, the current one first. */
-  private final ArrayDeque<NodeId> fullSources = new ArrayDeque<>();
-  /**
-   * What each replica still has to send. A replica that has sent everything stays in the map. A replica that failed is
-   * removed.
-   */
-  private final TreeMap<NodeId, Remaining> remaining = new TreeMap<>();
-  private final TreeSet<NodeId> catchingUp = new TreeSet<>();
-  private SlotSums sums;
-  private boolean isStored = true;
+  private final RangeCatchUp catchUp;
+  private final Trees trees;
+  private final SlotSums stored;
+  /** The sources that are not covered, in the order in which they send. */
+  private final List<NodeId> remaining;
+  private final TreeSet<NodeId> failed = new TreeSet<>();
+  private final TreeSet<NodeId> covered = new TreeSet<>();
 
-  /** The next page of one replica, and the ranges after its own. */
-  private static final class Remaining {
-    private final ArrayDeque<SlotRange> ranges;
-    private ScanPoint from;
-
-    private Remaining(List<SlotRange> ranges) {
-      this.ranges = new ArrayDeque<>(ranges);
-      begin();
-    }
-
-    private void begin() {
-      from = ranges.isEmpty() ? ScanPoint.END : new ScanPoint(ranges.getFirst().from(), 0);
-    }
-
-    private void onPage(ScanPoint next) {
-      from = next;
-      if (next.isEnd()) {
-        ranges.removeFirst();
-        begin();
-      }
-    }
+  Copying(RangeCatchUp catchUp, Trees trees) {
+    this.catchUp = catchUp;
+    this.trees = trees;
+    this.stored = new SlotSums(catchUp.range());
+    this.remaining = new ArrayList<>(catchUp.sources());
   }
 
-  /** @param ranges the part of the stretch to copy; this node has the rest already */
-  Copying(Stretch stretch, List<SlotRange> ranges) {
-    this.stretch = stretch;
-    this.ranges = ranges;
-  }
-
+  /** Neighbouring ranges begin with different sources. */
   void begin(TaskContext context) {
-    var live = new ArrayList<>(stretch.sources().stream().filter(context::isLive).toList());
-    Collections.rotate(live, -stretch.range().from() / SLOTS_A_TURN);
-    fullSources.addAll(live);
-    startFullCopy(context);
+    remaining.removeIf(source -> !context.isLive(source));
+    Collections.rotate(remaining, -catchUp.range().from() / CatchUp.RANGE_SLOTS);
+    compare(context);
   }
 
-  /** If a replica fails during the full copy, its records stay. The hashes are computed again with the next replica. */
-  private void startFullCopy(TaskContext context) {
-    if (fullSources.isEmpty()) {
-      end(context);
+  private void compare(TaskContext context) {
+    remaining.removeIf(source -> !context.isLive(source));
+    var counts = trees.inUse();
+    var held = remaining.isEmpty() ? List.<SlotSums>of() : held(counts);
+    if (held.isEmpty() || (covered.isEmpty() && held.stream().allMatch(SlotSums::areNone))) {
+      download(source -> ScanRanges.of(catchUp.range()), context);
       return;
     }
-    sums = new SlotSums(ranges);
-    remaining.put(fullSources.peek(), new Remaining(ranges));
-    requestPages(context);
-  }
-
-  private void requestPages(TaskContext context) {
-    var incoming = new ArrayList<StoreStep.Merge>();
-    for (var source : List.copyOf(remaining.keySet())) {
-      var next = remaining.get(source);
-      if (!next.from.isEnd()) {
-        stretch.askForPage(source, next.ranges.getFirst(), next.from, context,
-            answer -> onPage(source, answer, incoming));
-      }
+    var differing = new TreeMap<NodeId, BitSet>();
+    remaining.forEach(source -> differing.put(source, new BitSet()));
+    for (int i = 0; i < counts.size(); i++) {
+      compare(counts.get(i), held.get(i), differing, context);
     }
-    stretch.thenStore(later -> store(incoming, later));
+    catchUp.then(later -> {
+      remaining.stream().filter(source -> differing.get(source).isEmpty()).forEach(covered::add);
+      remaining.removeAll(covered);
+      download(source -> SlotSums.parts(differing.get(source), held), later);
+    });
   }
 
-  private void onPage(NodeId source, StoreAnswer answer, List<StoreStep.Merge> incoming) {
-    note(source, answer);
-    if (!(answer.content() instanceof SlotAnswer.Records page) || !take(source, page, incoming)) {
-      remaining.remove(source);
+  private void compare(int replicas, SlotSums held, TreeMap<NodeId, BitSet> differing, TaskContext context) {
+    var scope = new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), replicas);
+    var step = new TreeStep.Compare(scope, SlotSet.NONE, held.shown());
+    differing.forEach((source, leaves) -> {
+      catchUp.onBytes((long) SHOWN_BYTES * step.nodes().size());
+      catchUp.ask(source, step, context, answer -> leaves.or(held.differing(answer.content())));
+    });
+  }
+
+  /** One for each N. None if the trees are not valid and keys have different N, because a page does not name these. */
+  private List<SlotSums> held(List<Integer> counts) {
+    if (areTreesValid()) {
+      return counts.stream().map(replicas -> SlotSums.held(catchUp.range(), replicas, trees)).toList();
     }
+    return counts.size() == 1 ? List.of(stored) : List.of();
   }
 
-  private void note(NodeId source, StoreAnswer answer) {
-    if (answer instanceof StoreAnswer.CatchingUp) {
-      catchingUp.add(source);
-    }
+  /** A replica that was only away has lost no record, so its trees are valid even if they were saved before. */
+  private boolean areTreesValid() {
+    return (catchUp.wasAway() && trees.isComplete())
+        || IntStream.rangeClosed(catchUp.range().from(), catchUp.range().to()).allMatch(trees::isRead);
   }
 
-  /** Returns false if a record cannot be decoded. */
-  private boolean take(NodeId source, SlotAnswer.Records page, List<StoreStep.Merge> incoming) {
-    try {
-      for (var kept : page.records()) {
-        var merge = new StoreStep.Merge(kept.key(), RecordCodec.decode(kept.record().array()));
-        incoming.add(merge);
-        if (source.equals(fullSources.peek())) {
-          sums.add(merge.key(), merge.incoming());
-        }
-      }
-    } catch (MalformedException broken) {
-      return false;
-    }
-    remaining.get(source).onPage(page.next());
-    return true;
-  }
-
-  private void store(List<StoreStep.Merge> incoming, TaskContext context) {
-    if (incoming.isEmpty()) {
-      goOn(context);
+  private void download(Function<NodeId, ScanRanges> lacking, TaskContext context) {
+    var next = remaining.stream().filter(source -> !failed.contains(source)).findFirst();
+    if (next.isEmpty()) {
+      catchUp.onCovered(covered::contains, context);
       return;
     }
-    stretch.tookIn(incoming.size());
-    for (var merge : incoming) {
-      stretch.ask(context.self(), merge, context, answer -> isStored &= answer instanceof StoreAnswer.Merged);
-    }
-    stretch.then(this::goOn);
+    var parts = lacking.apply(next.get());
+    stored.clear(parts);
+    var download = new Download(catchUp, next.get(), parts, stored);
+    catchUp.run(download, context);
+    catchUp.then(later -> onEnded(next.get(), download.state(), later));
   }
 
-  private void goOn(TaskContext context) {
-    var fullSource = fullSources.peek();
-    if (!isStored) {
-      stretch.fail(context);
-    } else if (remaining.values().stream().anyMatch(it -> !it.from.isEnd())) {
-      requestPages(context);
-    } else if (fullSource != null && !remaining.containsKey(fullSource)) {
-      fullSources.remove();
-      startFullCopy(context);
-    } else if (fullSource != null) {
-      compare(fullSource, context);
+  private void onEnded(NodeId source, Download.State state, TaskContext context) {
+    if (state == Download.State.STORE_FAILED) {
+      catchUp.fail(context);
+      return;
+    }
+    (state == Download.State.DONE ? covered : failed).add(source);
+    remaining.removeAll(covered);
+    // A source that has failed is compared again only after another one has sent records.
+    if (state == Download.State.SOURCE_FAILED && failed.containsAll(remaining)) {
+      catchUp.onCovered(covered::contains, context);
     } else {
-      end(context);
-    }
-  }
-
-  /**
-   * Compares with all other replicas, also with those that failed to send a full copy. Their trees may still show what
-   * they hold.
-   */
-  private void compare(NodeId fullSource, TaskContext context) {
-    fullSources.clear();
-    var others = stretch.sources().stream().filter(it -> !it.equals(fullSource) && context.isLive(it)).toList();
-    var scope = stretch.scope(context);
-    if (others.isEmpty()) {
-      end(context);
-      return;
-    }
-    if (scope.isEmpty()) {
-      others.forEach(source -> remaining.put(source, new Remaining(ranges)));
-      requestPages(context);
-      return;
-    }
-    for (var source : others) {
-      stretch.compare(source, scope.get(), sums, context, answer -> onCompared(source, answer));
-    }
-    stretch.then(this::goOn);
-  }
-
-  private void onCompared(NodeId source, StoreAnswer answer) {
-    note(source, answer);
-    remaining.put(source, new Remaining(answer.content() instanceof TreeAnswer.Compared compared
-        ? sums.differing(compared.nodes())
-        : ranges));
-  }
-
-  private void end(TaskContext context) {
-    if (stretch.areEnough(remaining::containsKey, catchingUp::contains, context)) {
-      stretch.complete(context);
-    } else {
-      stretch.fail(context);
+      compare(context);
     }
   }
 }

@@ -42,31 +42,30 @@ final class Fencing {
   }
 
   /** @param then follows when each live source has sent all its pages or has failed */
-  void begin(Stretch stretch, TaskContext context, Consumer<TaskContext> then) {
+  void begin(RangeCatchUp catchUp, TaskContext context, Consumer<TaskContext> then) {
     var first = new TreeMap<NodeId, OptionalLong>();
-    stretch.sources().stream().filter(context::isLive).forEach(source -> first.put(source, OptionalLong.empty()));
-    ask(stretch, first, context, then);
+    catchUp.sources().stream().filter(context::isLive).forEach(source -> first.put(source, OptionalLong.empty()));
+    ask(catchUp, first, context, then);
   }
 
-  private void ask(Stretch stretch, Map<NodeId, OptionalLong> pages, TaskContext context, Consumer<TaskContext> then) {
+  private void ask(RangeCatchUp catchUp, Map<NodeId, OptionalLong> pages, TaskContext context, Consumer<TaskContext> then) {
     if (pages.isEmpty()) {
       then.accept(context);
       return;
     }
     var next = new TreeMap<NodeId, OptionalLong>();
-    stretch.waitsForLocks();
-    pages.forEach((source, after) -> stretch.ask(source, new BatchStep.Fence(stretch.range(), stampMillis, after),
+    pages.forEach((source, after) -> catchUp.ask(source, new BatchStep.Fence(catchUp.range(), stampMillis, after),
         context, answer -> {
           if (answer instanceof StoreAnswer.CatchingUp) {
             withoutRows.add(source);
           }
           if (answer.content() instanceof BatchAnswer.Ended page) {
             rows.addAll(page.rows());
-            page.rows().forEach(row -> stretch.onBytes(row.size()));
+            page.rows().forEach(row -> catchUp.onRow(row.size()));
             page.last().ifPresentOrElse(last -> next.put(source, page.last()), () -> fenced.add(source));
           }
         }));
-    stretch.then(later -> ask(stretch, next, later, then));
+    catchUp.then(later -> ask(catchUp, next, later, then));
   }
 
   boolean isFenced(NodeId source) {

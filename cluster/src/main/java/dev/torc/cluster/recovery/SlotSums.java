@@ -3,70 +3,128 @@ package dev.torc.cluster.recovery;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
- * The hashes of some slots, as one replica sent their records, or as this node holds them. Each hash covers sixteen
- * leaves of the tree. If another replica's tree has the same hashes, it holds the same records and need not send them.
+ * For each leaf of a slot range, the hash of records that this node's store has merged. If a leaf of another replica
+ * has the same hash, that replica holds exactly these records, and need not send them.
  */
 final class SlotSums {
-  /** By node of the tree; 0 if it has no record. */
-  private final TreeMap<Integer, Long> sums = new TreeMap<>();
+  private final int firstLeaf;
+  private final long[] leaves;
 
-  SlotSums(List<SlotRange> ranges) {
-    for (var range : ranges) {
-      int last = TreeNodes.parent(TreeNodes.leafNode((range.to() + 1) * TreeNodes.LEAVES - 1));
-      for (int node = node(range.from(), 0); node <= last; node++) {
-        sums.put(node, RecordHash.NONE);
-      }
-    }
+  SlotSums(SlotRange range) {
+    firstLeaf = TreeNodes.leaf(range.from(), 0);
+    leaves = new long[range.size() * TreeNodes.LEAVES];
   }
 
   /**
-   * The hashes of this node's own records.
+   * The hashes in this node's own tree.
    *
    * @param replicas N of the keys
    */
   static SlotSums held(SlotRange range, int replicas, Trees trees) {
-    var held = new SlotSums(List.of(range));
-    held.sums.replaceAll((node, none) -> trees.hash(replicas, node, SlotSet.ALL));
+    var held = new SlotSums(range);
+    for (int first = 0; first < held.leaves.length; first += TreeNodes.FAN_OUT) {
+      if (trees.hash(replicas, TreeNodes.parent(held.firstLeaf + first), SlotSet.ALL) != RecordHash.NONE) {
+        for (int leaf = first; leaf < first + TreeNodes.FAN_OUT; leaf++) {
+          held.leaves[leaf] = trees.hash(replicas, held.firstLeaf + leaf, SlotSet.ALL);
+        }
+      }
+    }
     return held;
   }
 
-  private static int node(int slot, long position) {
-    return TreeNodes.parent(TreeNodes.leaf(slot, position));
+  void add(Key key, StoredRecord record) {
+    leaves[TreeNodes.leaf(key) - firstLeaf] ^= RecordHash.of(key, record);
   }
 
-  void add(Key key, StoredRecord record) {
-    sums.computeIfPresent(node(key.slot(), key.position()), (node, sum) -> sum ^ RecordHash.of(key, record));
+  /** @param parts whole leaves */
+  void clear(ScanRanges parts) {
+    for (int i = 0; i < parts.bounds().size(); i += 2) {
+      Arrays.fill(leaves, index(parts.bounds().get(i)), index(parts.bounds().get(i + 1)), RecordHash.NONE);
+    }
   }
 
   /** Whether there is no record in any of the slots. */
   boolean areNone() {
-    return sums.values().stream().allMatch(sum -> sum == RecordHash.NONE);
+    return areNone(0, leaves.length);
   }
 
+  /** The parents of the leaves. The answer for one that differs has the hashes of its leaves. */
   List<TreeStep.Shown> shown() {
-    return sums.entrySet().stream().map(sum -> new TreeStep.Shown(sum.getKey(), sum.getValue())).toList();
+    var shown = new ArrayList<TreeStep.Shown>();
+    for (int first = 0; first < leaves.length; first += TreeNodes.FAN_OUT) {
+      long sum = RecordHash.NONE;
+      for (int leaf = first; leaf < first + TreeNodes.FAN_OUT; leaf++) {
+        sum ^= leaves[leaf];
+      }
+      shown.add(new TreeStep.Shown(TreeNodes.parent(firstLeaf + first), sum));
+    }
+    return shown;
   }
 
-  /** The slots in which the other replica differs. Neighbours are joined. */
-  List<SlotRange> differing(List<TreeAnswer.Differing> nodes) {
-    var ranges = new ArrayList<SlotRange>();
-    nodes.stream().filter(it -> sums.containsKey(it.node()))
-        .mapToInt(it -> TreeNodes.firstLeaf(it.node()) / TreeNodes.LEAVES).sorted().distinct().forEach(slot -> {
-          boolean goesOn = !ranges.isEmpty() && ranges.getLast().to() + 1 == slot;
-          int from = goesOn ? ranges.removeLast().from() : slot;
-          ranges.add(new SlotRange(from, slot));
-        });
-    return ranges;
+  /** The leaves in which the other replica differs, counted from the first one. Without a comparison these are all. */
+  BitSet differing(StoreAnswer answer) {
+    var differing = new BitSet();
+    if (!(answer instanceof TreeAnswer.Compared compared)) {
+      differing.set(0, leaves.length);
+      return differing;
+    }
+    for (var node : compared.nodes()) {
+      for (int i = 0; i < node.children().size(); i++) {
+        int leaf = TreeNodes.child(node.node(), i) - firstLeaf;
+        if (leaf >= 0 && leaf < leaves.length && leaves[leaf] != node.children().get(i)) {
+          differing.set(leaf);
+        }
+      }
+    }
+    return differing;
+  }
+
+  /** The places of these leaves. Parts with only empty leaves between them are joined. */
+  static ScanRanges parts(BitSet differing, List<SlotSums> ofEachTree) {
+    int firstLeaf = ofEachTree.getFirst().firstLeaf;
+    var bounds = new ArrayList<ScanPoint>();
+    int end = 0;
+    for (int from = differing.nextSetBit(0); from >= 0; from = differing.nextSetBit(end)) {
+      boolean joins = !bounds.isEmpty();
+      for (var sums : ofEachTree) {
+        joins &= sums.areNone(end, from);
+      }
+      if (joins) {
+        bounds.removeLast();
+      } else {
+        bounds.add(TreeNodes.from(firstLeaf + from));
+      }
+      end = differing.nextClearBit(from);
+      bounds.add(TreeNodes.to(firstLeaf + end - 1));
+    }
+    return new ScanRanges(bounds);
+  }
+
+  private boolean areNone(int from, int end) {
+    for (int leaf = from; leaf < end; leaf++) {
+      if (leaves[leaf] != RecordHash.NONE) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private int index(ScanPoint point) {
+    return TreeNodes.leaf(point.slot(), point.position()) - firstLeaf;
   }
 }

@@ -4,6 +4,6 @@
  *
  * <p>
  * Start with {@link dev.torc.cluster.recovery.CatchUp}, which decides what to work on. {@code Sources} says which
- * replicas must answer, and {@code Proof} when they hold all acknowledged writes.
+ * replicas must answer, and {@code Proof} when they hold all acknowledged writes. {@code Copying} brings the records.
  */
 package dev.torc.cluster.recovery;

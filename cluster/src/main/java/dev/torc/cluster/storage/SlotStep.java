@@ -2,6 +2,7 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.cluster.storage.slot.Wholeness;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +27,27 @@ public sealed interface SlotStep extends StoreStep {
    * as {@link StoreAnswer.CatchingUp} if records may be missing.
    *
    * @param from keys before this place are left out
-   * @param maxBytes the approximate size of a page. A page has at least one key if there is any. Keys with the same
-   *   position are always on one page
+   * @param maxBytes the approximate size of a page. Each page ends behind {@code from}. Keys with the same position are
+   *   always on one page
+   * @param within other keys are left out. A store of format 4 does not get this, and lists them too
    */
-  record Records(SlotRange range, ScanPoint from, int maxBytes) implements SlotStep {
+  record Records(SlotRange range, ScanPoint from, int maxBytes, ScanRanges within) implements SlotStep {
+    public Records(SlotRange range, ScanPoint from, int maxBytes) {
+      this(range, from, maxBytes, ScanRanges.ALL);
+    }
+
+    /** The first page of these parts of the range. */
+    public static Records of(SlotRange range, ScanRanges parts, int maxBytes) {
+      var rest = new Records(range, parts.first(), maxBytes);
+      return rest.wanted().equals(parts) ? rest : new Records(range, parts.first(), maxBytes, parts);
+    }
+
+    /** The places whose keys are listed. */
+    public ScanRanges wanted() {
+      var slots = ScanRanges.of(range);
+      return within.from(slots.first()).from(from).before(slots.end());
+    }
+
     /** The page, marked as partial if one of its slots may have lost records. */
     public StoreAnswer marked(SlotAnswer.Records page, IntFunction<Wholeness> wholeness) {
       return StoreAnswer.CatchingUp.ifAny(
@@ -55,9 +73,53 @@ public sealed interface SlotStep extends StoreStep {
     }
   }
 
-  /** A step that changes the state of a slot. The thread that owns the slot performs it. */
+  /** A step that changes one slot. The thread that owns the slot performs it. */
   sealed interface OnSlot extends SlotStep {
     int slot();
+  }
+
+  /**
+   * Merges copied records, with the same result as the single steps. They are neighbours, so a store finds out at once
+   * which of them it lacks. Answered with {@link StoreAnswer.Confirmed}, or with the first failure. Some records may be
+   * stored then. Only for a node's own store.
+   *
+   * @param merges at least one; of one slot, in the order of their positions
+   */
+  record Fill(List<StoreStep.Merge> merges) implements OnSlot {
+    public Fill {
+      merges = List.copyOf(merges);
+      var last = merges.getFirst().key();
+      for (var merge : merges) {
+        if (merge.key().slot() != last.slot() || merge.key().position() < last.position()) {
+          throw new IllegalArgumentException(ScanPoint.of(merge.key()) + " cannot follow " + ScanPoint.of(last));
+        }
+        last = merge.key();
+      }
+    }
+
+    /** @param merged the answers to the single steps */
+    public static StoreAnswer answer(List<StoreAnswer> merged) {
+      for (var answer : merged) {
+        if (!(answer instanceof StoreAnswer.Merged)) {
+          return answer;
+        }
+      }
+      return new StoreAnswer.Confirmed(true);
+    }
+
+    @Override
+    public int slot() {
+      return merges.getFirst().key().slot();
+    }
+
+    @Override
+    public long valueBytes() {
+      long bytes = 0;
+      for (var merge : merges) {
+        bytes += merge.key().bytes().size() + merge.valueBytes();
+      }
+      return bytes;
+    }
   }
 
   /**

@@ -2,9 +2,11 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
@@ -15,17 +17,25 @@ final class SlotCodec {
   private static final int IS_READY = 14;
   private static final int LOSS = 15;
   private static final int ACCEPT_LOSS = 16;
+  /** From format 5 on. */
+  private static final int RECORDS_WITHIN = 17;
 
   private SlotCodec() {}
 
   static void write(SlotStep step, ByteWriter out) {
     switch (step) {
+      case SlotStep.Records records when out.format() > Format.FOURTH && !records.within().equals(ScanRanges.ALL) -> {
+        writeListing(records, out.u8(RECORDS_WITHIN));
+        out.varint(records.within().bounds().size());
+        records.within().bounds().forEach(bound -> StepCodec.writePoint(bound, out));
+      }
       case SlotStep.Records records -> writeListing(records, out.u8(RECORDS));
       case SlotStep.IsReady ready -> out.u8(IS_READY).u16(ready.slot()).varint(ready.since());
       case SlotStep.ReportLoss report -> out.u8(LOSS);
       case SlotStep.AcceptLoss accept -> StepCodec.writeRanges(accept.ranges(), out.u8(ACCEPT_LOSS));
       case SlotStep.Complete complete ->
         throw new IllegalArgumentException("a complete step is for a node's own store");
+      case SlotStep.Fill fill -> throw new IllegalArgumentException("a fill is for a node's own store");
       case SlotStep.Gain gain -> throw new IllegalArgumentException("a gain is for a node's own store");
     }
   }
@@ -34,6 +44,8 @@ final class SlotCodec {
     int kind = in.u8();
     return switch (kind) {
       case RECORDS -> new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint());
+      case RECORDS_WITHIN -> new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint(),
+          new ScanRanges(in.all(2, StepCodec::readPoint)));
       case IS_READY -> new SlotStep.IsReady(slot(in.u16()), in.varint());
       case LOSS -> new SlotStep.ReportLoss();
       case ACCEPT_LOSS -> new SlotStep.AcceptLoss(StepCodec.readRanges(in));

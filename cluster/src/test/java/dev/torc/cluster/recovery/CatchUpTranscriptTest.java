@@ -91,8 +91,8 @@ class CatchUpTranscriptTest extends RecoveryTranscript {
       slots.put(slot, LACKS_RECORDS);
     }
     start(THREE, B, C);
-    var range = new SlotRange(0, 15);
-    var next = new SlotRange(16, 31);
+    var range = new SlotRange(0, 63);
+    var next = new SlotRange(64, 127);
     var asked = tick();
     assertThat(asked).hasSize(2);
     assertThat(asked.toString()).contains(range.toString(), next.toString());

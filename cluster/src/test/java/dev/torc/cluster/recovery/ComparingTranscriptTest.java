@@ -5,8 +5,8 @@ import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.cluster.version.StoredRecord;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -52,8 +52,6 @@ class ComparingTranscriptTest extends RecoveryTranscript {
     start(THREE, B);
     tick();
     answers(0, catchingUp(same()));
-    says(tick(), asks(B, 1, records(FROM)));
-    answers(1, catchingUp(last()));
     says(tick());
   }
 
@@ -76,20 +74,18 @@ class ComparingTranscriptTest extends RecoveryTranscript {
     slots.put(SLOT + 1, LACKS_RECORDS);
     trees.rebuild(Map.of(KEY, HERE));
     start(THREE, LACKS_RECORDS);
-    var both = new SlotSums(List.of(new SlotRange(SLOT, SLOT + 1)));
+    var range = new SlotRange(SLOT, SLOT + 1);
+    var both = new SlotSums(range);
     both.add(KEY, HERE);
     var compare = new TreeStep.Compare(new TreeStep.Scope(SELF, THREE.digest(), trees.partition(), 0), SlotSet.NONE,
         both.shown());
     says(tick(), asks(B, 0, compare), asks(C, 1, compare));
     answers(0, other());
     answers(1, same());
-    says(tick(), asks(C, 2, records(FROM)));
-    answers(2, last(HERE));
-    says(tick(), store(3, merge(HERE)));
-    stores(3, merged());
-    says(tick(), asks(B, 4, compare(THREE, HERE)));
-    answers(4, same());
-    says(tick(), store(5, complete(false)), store(6, new SlotStep.Complete(SLOT + 1, 2, false)));
+    says(tick(), asks(B, 2, new SlotStep.Records(range, FROM, PAGE, ScanRanges.of(RANGE))));
+    says(answers(2, last(HERE)), store(3, fill(HERE)));
+    stores(3, accepted());
+    says(tick(), store(4, complete(false)), store(5, new SlotStep.Complete(SLOT + 1, 2, false)));
   }
 
   /**
@@ -152,14 +148,15 @@ class ComparingTranscriptTest extends RecoveryTranscript {
     trees.rebuild(Map.of(KEY, HERE));
     start(FIVE, LACKS_RECORDS);
     compared(0, same(), same(), same(), failed());
-    answersNothing(4);
+    sendsNothing(4);
     pass(SETTLED);
-    compared(8, same(), same(), catchingUp(same()), failed());
-    says(tick(), asks(E, 12, records(FROM)));
-    answersNothing(12);
+    compared(5, same(), same(), catchingUp(same()), failed());
+    sendsNothing(9);
     pass(AGAIN);
-    compared(16, same(), same(), same(), failed());
-    says(tick(), store(20, complete(false)));
+    compared(10, same(), same(), same(), failed());
+    says(tick(), asks(E, 14, records(FROM)));
+    answers(14, failed());
+    says(tick(), store(15, complete(false)));
   }
 
   private void compared(int n, StoreAnswer... answers) {
@@ -169,12 +166,10 @@ class ComparingTranscriptTest extends RecoveryTranscript {
     }
   }
 
-  /** From question n on, none of the four others can answer. */
-  private void answersNothing(int n) {
-    for (int i = 0; i < 4; i++) {
-      tick();
-      answers(n + i, failed());
-    }
+  /** The last of the four others cannot send its records, and the slot does not become whole. */
+  private void sendsNothing(int n) {
+    says(tick(), asks(E, n, records(FROM)));
+    answers(n, failed());
     says(tick());
   }
 }

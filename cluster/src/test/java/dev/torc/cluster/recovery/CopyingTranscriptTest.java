@@ -22,15 +22,15 @@ import org.junit.jupiter.api.Test;
 class CopyingTranscriptTest extends RecoveryTranscript {
   private static final StoredRecord ON_B = record("b", 8);
   private static final StoredRecord ON_C = record("c", 9);
+  private static final StoreAnswer BUSY = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "later");
 
   @Test
   void aSlotIsWholeWhenOneReplicaSentAllAndTheOtherHoldsTheSame() {
     start(THREE, LACKS_RECORDS);
     says(tick(), asks(C, 0, records(FROM)));
-    says(answers(0, page(MIDDLE, ON_C)));
-    says(tick(), store(1, merge(ON_C)));
-    says(stores(1, merged()));
-    says(tick(), asks(C, 2, records(MIDDLE)));
+    says(answers(0, page(BEHIND_KEY, ON_C)), store(1, fill(ON_C)));
+    says(stores(1, accepted()));
+    says(tick(), asks(C, 2, records(BEHIND_KEY)));
     says(answers(2, last()));
     says(tick(), asks(B, 3, compare(THREE, ON_C)));
     says(answers(3, same()));
@@ -46,16 +46,14 @@ class CopyingTranscriptTest extends RecoveryTranscript {
   void whatTheOtherHoldsBesideItTells() {
     start(THREE, LACKS_RECORDS);
     tick();
-    answers(0, last(ON_C));
-    says(tick(), store(1, merge(ON_C)));
-    stores(1, merged());
+    says(answers(0, last(ON_C)), store(1, fill(ON_C)));
+    stores(1, accepted());
     says(tick(), asks(B, 2, compare(THREE, ON_C)));
     answers(2, other());
     says(tick(), asks(B, 3, records(FROM)));
-    answers(3, page(MIDDLE, ON_B));
-    says(tick(), store(4, merge(ON_B)));
-    stores(4, merged());
-    says(tick(), asks(B, 5, records(MIDDLE)));
+    says(answers(3, page(BEHIND_KEY, ON_B)), store(4, fill(ON_B)));
+    stores(4, accepted());
+    says(tick(), asks(B, 5, records(BEHIND_KEY)));
     answers(5, last());
     says(tick(), store(6, complete(false)));
   }
@@ -73,7 +71,7 @@ class CopyingTranscriptTest extends RecoveryTranscript {
   }
 
   @Test
-  void whereKeysHaveDifferentNumbersOfReplicasNothingIsCompared() {
+  void withoutOwnTreesKeysWithDifferentNumbersOfReplicasAreNotCompared() {
     var five = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.of(5), Optional.empty());
     trees.partitionBy(ReplicaCounts.of(PolicyTable.EMPTY.with(Bytes.of("five:"), Optional.of(five))));
     start(THREE, LACKS_RECORDS);
@@ -83,34 +81,35 @@ class CopyingTranscriptTest extends RecoveryTranscript {
   }
 
   @Test
-  void eachStretchIsCopiedFromAnotherReplica() {
-    slots.put(SLOT - 16, LACKS_RECORDS);
+  void eachRangeIsCopiedFromAnotherReplica() {
+    slots.put(SLOT - CatchUp.RANGE_SLOTS, LACKS_RECORDS);
     start(THREE, LACKS_RECORDS);
     assertThat(tick()).satisfiesExactly(first -> assertThat(first).matches(it -> ((Effect.Send) it).to().equals(B)),
         second -> assertThat(second).matches(it -> ((Effect.Send) it).to().equals(C)));
   }
 
   @Test
-  void ifTheFullCopyFailsAnotherReplicaStartsItAgain() {
+  void ifTheFullCopyFailsAnotherReplicaSendsWhatIsLeft() {
     start(FIVE, LACKS_RECORDS);
     tickInVain();
     says(tickAfter(SETTLED), asks(E, 4, records(FROM)));
-    answers(4, page(MIDDLE, ON_C));
-    says(tick(), store(5, merge(ON_C)));
-    stores(5, merged());
-    says(tick(), asks(E, 6, records(MIDDLE)));
+    says(answers(4, page(BEHIND_KEY, ON_C)), store(5, fill(ON_C)));
+    stores(5, accepted());
+    says(tick(), asks(E, 6, records(BEHIND_KEY)));
     answers(6, failed());
-    says(tick(), asks(B, 7, records(FROM)));
-    answers(7, last(ON_B));
-    says(tick(), store(8, merge(ON_B)));
-    stores(8, merged());
-    says(tick(), asks(C, 9, compare(FIVE, ON_B)), asks(D, 10, compare(FIVE, ON_B)), asks(E, 11, compare(FIVE, ON_B)));
-    answers(9, same());
-    answers(10, same());
-    answers(11, failed());
-    says(tick(), asks(E, 12, records(FROM)));
-    answers(12, failed());
-    says(tick(), store(13, complete(false)));
+    says(tick(), asks(B, 7, compare(FIVE, ON_C)), asks(C, 8, compare(FIVE, ON_C)), asks(D, 9, compare(FIVE, ON_C)),
+        asks(E, 10, compare(FIVE, ON_C)));
+    answers(7, other());
+    answers(8, same());
+    answers(9, other());
+    answers(10, failed());
+    says(tick(), asks(B, 11, records(FROM)));
+    says(answers(11, last(ON_B)), store(12, fill(ON_B)));
+    stores(12, accepted());
+    says(tick(), asks(D, 13, compare(FIVE, ON_B)), asks(E, 14, compare(FIVE, ON_B)));
+    answers(13, same());
+    answers(14, failed());
+    says(tick(), store(15, complete(false)));
   }
 
   @Test
@@ -119,47 +118,56 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     tick();
     answers(0, new SlotAnswer.Records(List.of(new SlotAnswer.Kept(KEY, Bytes.of("none"))), ScanPoint.END));
     says(tick(), asks(B, 1, records(FROM)));
-    answers(1, last(ON_B));
-    says(tick(), store(2, merge(ON_B)));
-    stores(2, merged());
+    says(answers(1, last(ON_B)), store(2, fill(ON_B)));
+    stores(2, accepted());
     says(tick(), asks(C, 3, compare(THREE, ON_B)));
     answers(3, other());
-    says(tick(), asks(C, 4, records(FROM)));
-    answers(4, new SlotAnswer.Records(List.of(new SlotAnswer.Kept(KEY, Bytes.of("none"))), ScanPoint.END));
     says(tick());
-    says(tickAfter(AGAIN), asks(C, 5, records(FROM)));
+    says(tickAfter(AGAIN), asks(C, 4, records(FROM)));
   }
 
   @Test
-  void itRestsAsLongAsTheQuestionTook() {
+  void theNextPageIsAskedForWhileTheLastOneIsStored() {
     start(THREE, LACKS_RECORDS);
     tick();
-    pass(40);
+    pass(400);
+    says(answers(0, page(BEHIND_KEY, ON_C)), store(1, fill(ON_C)));
+    says(tick(), asks(C, 2, records(BEHIND_KEY)));
+    answers(2, last());
+    says(tick());
+    stores(1, accepted());
+    says(tick(), asks(B, 3, compare(THREE, ON_C)));
+  }
+
+  @Test
+  void aPageThatTheOwnStoreIsTooBusyForIsFetchedAgainAndCountsOnce() {
+    start(THREE, LACKS_RECORDS);
+    tick();
     answers(0, last(ON_C));
-    says(tickAfter(39));
-    says(tickAfter(1), store(1, merge(ON_C)));
-  }
-
-  /** The latency of the other replicas counts, too. Requests of their clients wait behind the work for this replica. */
-  @Test
-  void whenAnswersTakeLongerThanTheyDidItRestsTwiceAsLong() {
-    assertThatItRestsAfterALateAnswer(record("x".repeat(100_000), 9), 200);
+    stores(1, BUSY);
+    says(tick());
+    says(tickAfter(CopyWindow.QUEUE_MILLIS), asks(C, 2, records(FROM)));
+    answers(2, last(ON_C));
+    stores(3, accepted());
+    says(tick(), asks(B, 4, compare(THREE, ON_C)));
   }
 
   @Test
-  void almostEmptySlotsKeepTheirShareOfABusyMachine() {
-    assertThatItRestsAfterALateAnswer(ON_C, 100);
-  }
-
-  private void assertThatItRestsAfterALateAnswer(StoredRecord copied, long millis) {
+  void aSourceThatStaysBusyIsPassedOver() {
     start(THREE, LACKS_RECORDS);
     tick();
-    answers(0, page(MIDDLE));
-    says(tick(), asks(C, 1, records(MIDDLE)));
-    pass(100);
-    answers(1, last(copied));
-    says(tickAfter(millis - 1));
-    says(tickAfter(1), store(2, merge(copied)));
+    answers(0, BUSY);
+    says(tickAfter(TIMEOUT), asks(C, 1, records(FROM)));
+    answers(1, BUSY);
+    says(tick(), asks(B, 2, records(FROM)));
+  }
+
+  @Test
+  void aPageThatEndsWhereItBeganDoesNotCount() {
+    start(THREE, LACKS_RECORDS);
+    tick();
+    answers(0, page(FROM));
+    says(tick(), asks(B, 1, records(FROM)));
   }
 
   @Test
@@ -216,7 +224,10 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     tickAfter(SETTLED);
     answersAlike(4, same(), other(), failed());
     answers(8, catchingUp(last()));
+    says(tick(), asks(D, 9, compare(FIVE)));
     answers(9, failed());
+    says(tick(), asks(D, 10, records(FROM)));
+    answers(10, failed());
     says(tick());
   }
 
@@ -236,11 +247,10 @@ class CopyingTranscriptTest extends RecoveryTranscript {
   void whenOneOfTwoOthersFailsInTheMiddleAllIsBegunAgain() {
     start(THREE, LACKS_RECORDS);
     tick();
-    answers(0, page(MIDDLE, ON_C));
+    says(answers(0, page(BEHIND_KEY, ON_C)), store(1, fill(ON_C)));
     says(upkeep.onPeerDown(B, now()));
-    says(tick(), store(1, merge(ON_C)));
-    stores(1, merged());
-    says(tick(), asks(C, 2, records(MIDDLE)));
+    stores(1, accepted());
+    says(tick(), asks(C, 2, records(BEHIND_KEY)));
     answers(2, last());
     says(tick());
     says(tick());
@@ -258,10 +268,9 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     start(THREE, LACKS_RECORDS);
     tick();
     says(tickAfter(TIMEOUT - 1));
-    says(tickAfter(2 * TIMEOUT));
+    says(tickAfter(2 * TIMEOUT), asks(B, 1, records(FROM)));
     says(answers(0, last(ON_C)));
-    says(tickAfter(999));
-    says(tickAfter(1), asks(B, 1, records(FROM)));
+    says(tick());
   }
 
   @Test

@@ -53,7 +53,7 @@ abstract class RecoveryTranscript {
   static final int SLOT = KEY.slot();
   static final SlotRange RANGE = new SlotRange(SLOT, SLOT);
   static final ScanPoint FROM = new ScanPoint(SLOT, 0);
-  static final ScanPoint MIDDLE = new ScanPoint(SLOT, 1L << 47);
+  static final ScanPoint BEHIND_KEY = new ScanPoint(SLOT, Key.LAST_POSITION);
   static final long FIRST = 1_000;
   static final long TIMEOUT = 500;
   static final long REQUEST = 2_000;
@@ -105,7 +105,7 @@ abstract class RecoveryTranscript {
 
   /** Starts a process that can reach these peers. */
   void start(Ring ring, NodeId... live) {
-    var config = new CatchUpConfig(2, PAGE, PAGE, TIMEOUT, REQUEST, SKEW, 1L << 40, 1L << 40);
+    var config = new CatchUpConfig(2, PAGE, 32 * PAGE, TIMEOUT, REQUEST, SKEW, 1L << 40, 1L << 40);
     var task = new CatchUp(config, new Slots(), trees, () -> replicas, () -> KnownDisks.NONE, told::add);
     upkeep = new Upkeep(SELF, new HybridClock(0, SKEW), () -> FIRST, List.of(task));
     says(upkeep.onRing(ring, now()));
@@ -179,7 +179,7 @@ abstract class RecoveryTranscript {
 
   /** The request to a replica that compares its records with another replica's copy. */
   StoreStep compare(Ring ring, StoredRecord... told) {
-    var sums = new SlotSums(List.of(RANGE));
+    var sums = new SlotSums(RANGE);
     List.of(told).forEach(record -> sums.add(KEY, record));
     return new TreeStep.Compare(new TreeStep.Scope(SELF, ring.digest(), trees.partition(), 0), SlotSet.NONE,
         sums.shown());
@@ -189,18 +189,14 @@ abstract class RecoveryTranscript {
     return new TreeAnswer.Compared(List.of());
   }
 
-  /** An answer: the tree differs at the node of the keys. */
+  /** An answer: the tree differs in each leaf of the slot. */
   static StoreAnswer other() {
-    int node = TreeNodes.parent(TreeNodes.leaf(KEY));
-    return new TreeAnswer.Compared(List.of(new TreeAnswer.Differing(node, Collections.nCopies(TreeNodes.FAN_OUT, 1L))));
+    return new TreeAnswer.Compared(TreeNodes.parts(SLOT).stream()
+        .map(node -> new TreeAnswer.Differing(node, Collections.nCopies(TreeNodes.FAN_OUT, 1L))).toList());
   }
 
-  static StoreStep merge(StoredRecord record) {
-    return new StoreStep.Merge(KEY, record);
-  }
-
-  static StoreAnswer merged() {
-    return new StoreAnswer.Merged(StoreAnswer.Before.NOTHING);
+  static StoreStep fill(StoredRecord record) {
+    return new SlotStep.Fill(List.of(new StoreStep.Merge(KEY, record)));
   }
 
   static StoreAnswer accepted() {

@@ -14,7 +14,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -30,29 +30,30 @@ class SlotSumsTest {
     IntStream.range(0, 20_000).mapToObj(i -> Key.of(Bytes.of("k" + i))).filter(key -> RANGE.covers(key.slot()))
         .forEach(key -> records.put(key, record(1 + records.size())));
     assertThat(records).hasSizeGreaterThan(50);
-    var sums = new SlotSums(List.of(RANGE));
+    var sums = new SlotSums(RANGE);
     records.forEach(sums::add);
     assertThat(answer(sums, records).nodes()).isEmpty();
     var key = records.firstKey();
     records.put(key, record(1_000_000));
-    assertThat(sums.differing(answer(sums, records).nodes())).containsExactly(new SlotRange(key.slot(), key.slot()));
+    assertThat(SlotSums.parts(sums.differing(answer(sums, records)), List.of(sums)).bounds())
+        .containsExactly(TreeNodes.from(TreeNodes.leaf(key)), TreeNodes.to(TreeNodes.leaf(key)));
   }
 
   @Test
-  void aStretchIsComparedInOneMessage() {
-    assertThat(new SlotSums(List.of(RANGE)).shown()).hasSize(TreeStep.Compare.MAX_NODES);
-    assertThat(new SlotSums(List.of(new SlotRange(Slot.COUNT - 1, Slot.COUNT - 1))).shown()).hasSize(4);
+  void aRangeIsComparedInOneMessage() {
+    assertThat(new SlotSums(RANGE).shown()).hasSize(TreeStep.Compare.MAX_NODES);
+    assertThat(new SlotSums(new SlotRange(Slot.COUNT - 1, Slot.COUNT - 1)).shown()).hasSize(4);
   }
 
   @Test
-  void slotsInARowThatDifferAreOneRange() {
-    var sums = new SlotSums(List.of(RANGE));
-    var compared = Stream.of(8_064, 8_003, 8_004, 8_004, 8_001, 7_999, 8_065)
-        .map(slot -> new TreeAnswer.Differing(TreeNodes.parent(TreeNodes.leaf(slot, 0)),
-            Collections.nCopies(TreeNodes.FAN_OUT, 0L)))
-        .toList();
-    assertThat(sums.differing(compared)).isEqualTo(
-        List.of(new SlotRange(8_001, 8_001), new SlotRange(8_003, 8_004), new SlotRange(8_064, 8_064)));
+  void differingLeavesAreJoinedOnlyAcrossEmptyOnes() {
+    var sums = new SlotSums(RANGE);
+    int first = TreeNodes.leaf(RANGE.from(), 0);
+    sums.add(new Key(Bytes.EMPTY, RANGE.from(), TreeNodes.from(first + 7).position(), 0), record(1));
+    var differing = new BitSet();
+    IntStream.of(1, 2, 5, 9).forEach(differing::set);
+    assertThat(SlotSums.parts(differing, List.of(sums)).bounds())
+        .isEqualTo(Stream.of(1, 6, 9, 10).map(leaf -> TreeNodes.from(first + leaf)).toList());
   }
 
   private static TreeAnswer.Compared answer(SlotSums sums, TreeMap<Key, StoredRecord> records) {

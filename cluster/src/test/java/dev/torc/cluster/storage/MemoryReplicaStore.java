@@ -219,6 +219,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case SlotStep.ReportLoss report -> new SlotAnswer.Lost(slots.needingProof().ranges());
             case SlotStep.AcceptLoss accept -> slots.accept(accept);
             case SlotStep.Complete complete -> slots.complete(complete);
+            case SlotStep.Fill fill -> SlotStep.Fill.answer(fill.merges().stream().map(this::apply).toList());
             case SlotStep.Gain gain -> gain(gain);
             case SlotStep.IsReady ready -> ready.apply(slots.gainedIn(ready.slot()), slots.lacking(ready.slot()),
                 keysIn(ready.slot()));

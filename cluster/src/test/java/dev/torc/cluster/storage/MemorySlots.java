@@ -148,8 +148,8 @@ final class MemorySlots implements SlotStates {
   private static <V> ScanPoint list(SlotStep.Records listing, TreeMap<Key, V> all, ToLongBiFunction<Key, V> taker) {
     long bytes = 0;
     Key last = null;
-    var listed = all.entrySet().stream()
-        .filter(entry -> listing.range().covers(entry.getKey().slot()) && !listing.from().isBehind(entry.getKey()));
+    var wanted = listing.wanted();
+    var listed = all.entrySet().stream().filter(entry -> wanted.contains(ScanPoint.of(entry.getKey())));
     for (var entry : listed.toList()) {
       var key = entry.getKey();
       boolean parts = last != null && (last.slot() != key.slot() || last.position() != key.position());

@@ -2,18 +2,26 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The laws of {@link ReplicaStore} for a replica that may have lost data, and for its requests to other replicas. */
@@ -26,6 +34,53 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
   protected static StoredRecord foreign(String value, int events) {
     return StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(77, Hlc.atMillis(NOW.wallMillis()) + events),
         content(value));
+  }
+
+  /** The store has none, few or all of the keys, and others between them. Two databases share each position. */
+  @Test
+  void aFillKeepsEachWriteThatHasArrivedBeforeIt() {
+    var store = store();
+    var random = new SplittableRandom(1);
+    for (int percent : new int[] {0, 3, 30, 100}) {
+      var expected = new TreeMap<Key, StoredRecord>();
+      var merges = new ArrayList<StoreStep.Merge>();
+      for (var key : neighbours(percent, 100)) {
+        for (int write = random.nextInt(100) < percent ? 2 : 0; write > 0; write--) {
+          expected.put(key, ((Stored) one(store, new StoreStep.Put(key, content("live"), Causality.BLIND, 0))).record());
+        }
+        if (random.nextBoolean()) {
+          merges.add(new StoreStep.Merge(key, foreign("copied", 1)));
+          expected.merge(key, merges.getLast().incoming(), StoredRecord::merge);
+        }
+      }
+      assertThat(one(store, new SlotStep.Fill(merges))).isEqualTo(new StoreAnswer.Confirmed(true));
+      expected.forEach((key, record) -> assertThat(one(store, new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT)))
+          .isEqualTo(new Held(record)));
+    }
+  }
+
+  @Test
+  void thePagesOfAListingHaveExactlyTheKeysOfItsParts() {
+    var store = store();
+    var keys = neighbours(0, 1_000);
+    one(store, new SlotStep.Fill(keys.stream().map(key -> new StoreStep.Merge(key, foreign("v", 1))).toList()));
+    var parts = new ScanRanges(IntStream.range(0, 400).mapToObj(i -> ScanPoint.of(keys.get(4 * i + 4))).toList());
+    var range = new SlotRange(parts.first().slot(), parts.first().slot());
+    for (int bytes : new int[] {1, 1 << 20}) {
+      var listed = new ArrayList<Key>();
+      for (var rest = parts; !rest.isEmpty();) {
+        var page = (SlotAnswer.Records) one(store, SlotStep.Records.of(range, rest, bytes));
+        page.records().forEach(kept -> listed.add(kept.key()));
+        rest = rest.from(page.next());
+      }
+      assertThat(listed).isEqualTo(IntStream.range(0, 1_600).filter(i -> i / 4 % 2 == 1).mapToObj(keys::get).toList());
+    }
+  }
+
+  /** Keys of one slot in their order, each name in two databases. */
+  private static List<Key> neighbours(int tag, int names) {
+    return IntStream.range(0, 2 * names).mapToObj(i -> Key.of(i % 2, Bytes.of("{" + tag + "}" + i / 2))).sorted()
+        .toList();
   }
 
   /** The locks of batches come back with the promises. */

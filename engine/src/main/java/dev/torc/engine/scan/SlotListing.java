@@ -18,7 +18,10 @@ import org.rocksdb.RocksDBException;
  */
 final class SlotListing {
   private static final int MAX_BYTES = 4 << 20;
-  private static final int MAX_KEYS = 4_096;
+  /** Requests wait while the page is read. */
+  private static final int MAX_KEYS = 1_024;
+  /** A seek takes as long as reading so many keys. */
+  private static final int KEYS_FOR_SEEK = 8;
   private static final int HEAD = 8;
 
   private SlotListing() {}
@@ -31,23 +34,30 @@ final class SlotListing {
 
   private static ScanPoint read(SlotStep.Records listing, Tables tables, List<SlotAnswer.Kept> into)
       throws RocksDBException {
-    var range = listing.range();
-    var first = new ScanPoint(range.from(), 0);
+    var wanted = listing.wanted();
     int maxBytes = Math.clamp(listing.maxBytes(), 1, MAX_BYTES);
     long bytes = 0;
+    int keys = 0;
     ScanPoint last = null;
-    try (var all = tables.keys(Table.RECORDS, new ScanPoint(range.to() + 1, 0))) {
-      all.seek(first.compareTo(listing.from()) > 0 ? first : listing.from());
-      for (; all.isValid(); all.next()) {
+    try (var all = tables.keys(Table.RECORDS, wanted.end())) {
+      all.seek(wanted.first());
+      while (all.isValid()) {
         var here = all.point();
-        if (last != null && !here.equals(last) && (bytes >= maxBytes || into.size() >= MAX_KEYS)) {
+        if (!here.equals(last) && (bytes >= maxBytes || keys >= MAX_KEYS)) {
           return here;
         }
-        var key = all.key();
-        var value = all.value();
-        into.add(new SlotAnswer.Kept(key, Bytes.of(value)));
-        bytes += HEAD + key.bytes().size() + value.length;
         last = here;
+        if (wanted.contains(here)) {
+          var key = all.key();
+          var value = all.value();
+          into.add(new SlotAnswer.Kept(key, Bytes.of(value)));
+          bytes += HEAD + key.bytes().size() + value.length;
+          keys++;
+          all.next();
+        } else {
+          keys += KEYS_FOR_SEEK;
+          all.seek(wanted.ceiling(here));
+        }
       }
       return ScanPoint.END;
     }

@@ -457,6 +457,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case ReapStep first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case HintStep.OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
+        case SlotStep.Fill fill -> run.fill(fill, tables, answers);
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);
         default -> answers.add(answered.admit(performAlone(steps.get(from), tables)));
       }

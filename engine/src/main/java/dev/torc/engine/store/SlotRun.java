@@ -43,7 +43,8 @@ final class SlotRun {
     gained.clear();
     wanted.clear();
     try (var batch = new WriteBatch()) {
-      while (answers.size() < steps.size() && steps.get(answers.size()) instanceof OnSlot step) {
+      while (answers.size() < steps.size() && steps.get(answers.size()) instanceof OnSlot step
+          && !(step instanceof SlotStep.Fill)) {
         answers.add(perform(step, tables, batch));
       }
       if (batch.count() > 0) {
@@ -68,6 +69,7 @@ final class SlotRun {
       return new Failed(Cause.DISK, refusal);
     }
     return switch (step) {
+      case SlotStep.Fill fill -> throw new IllegalArgumentException("a step for a run on records");
       case SlotStep.Gain gain -> {
         var now = wholeness(gain.slot());
         var then = gain.apply(now, database.incarnation().era());

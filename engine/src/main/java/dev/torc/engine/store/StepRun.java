@@ -8,6 +8,7 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
@@ -16,6 +17,7 @@ import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.OnKey;
 import dev.torc.cluster.storage.element.Parts;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.config.EngineException;
@@ -28,10 +30,12 @@ import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.store.WorkingSets.HintId;
+import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
@@ -135,6 +139,50 @@ public final class StepRun {
   public void perform(List<StoreStep> steps, int from, int last, Tables tables, List<StoreAnswer> answers,
       Cause refused) {
     clear();
+    performRun(steps, from, last, tables, answers, refused);
+  }
+
+  /** Adds the answer, unless RocksDB stalls writes. */
+  void fill(SlotStep.Fill fill, Tables tables, List<StoreAnswer> answers) {
+    var steps = Collections.<StoreStep>unmodifiableList(fill.merges());
+    var merged = new ArrayList<StoreAnswer>(steps.size());
+    do {
+      clear();
+      findAbsent(fill.merges().subList(merged.size(), steps.size()), tables);
+      performRun(steps, merged.size(), steps.size(), tables, merged, Cause.DISK);
+    } while (merged.size() < steps.size() && !isStalled);
+    if (!isStalled) {
+      answers.add(SlotStep.Fill.answer(merged));
+    }
+  }
+
+  /**
+   * Saves the run a read for each key that the table lacks. In an empty range, that takes one seek. No other thread
+   * writes the slot until the commit, and the journal has only keys that the table has too.
+   */
+  private void findAbsent(List<StoreStep.Merge> merges, Tables tables) {
+    try (var held = tables.keys(Table.RECORDS, ScanPoint.after(merges.getLast().key()))) {
+      held.seek(ScanPoint.of(merges.getFirst().key()));
+      for (var merge : merges) {
+        var key = merge.key();
+        if (held.isValid() && held.position() < key.position()) {
+          held.next();
+        }
+        if (held.isValid() && held.position() < key.position()) {
+          held.seek(ScanPoint.of(key));
+        }
+        if (!held.isValid() || held.position() > key.position()) {
+          values.records.getKnown(key, StoredRecord.EMPTY);
+        }
+      }
+    } catch (RocksDBException unread) {
+      // The run reads the other keys one by one.
+      database.damage().note("a record of slot " + merges.getFirst().key().slot(), unread);
+    }
+  }
+
+  private void performRun(List<StoreStep> steps, int from, int last, Tables tables, List<StoreAnswer> answers,
+      Cause refused) {
     refusal = database.refusal();
     refusalOfAll = database.refusalOfAll();
     if (refused == Cause.COMMIT && refusalOfAll == null) {

@@ -101,7 +101,7 @@ final class Replicas implements AutoCloseable {
     var engine = RocksEngine.open(Scratch.config(data(homes, node)).withWriteSync(sync), host);
     engine.onRing(ring, id(node));
     engine.onFormat(Format.CURRENT);
-    var catchUp = new CatchUp(CatchUpConfig.of(1_000, 1_000, 1L << 40, 1L << 40), withKeys(engine.slots()),
+    var catchUp = new CatchUp(CatchUpConfig.of(16 << 20, 1_000, 1_000, 1L << 40, 1L << 40), withKeys(engine.slots()),
         engine.trees(), () -> List.of(0), engine.disks()::known, state -> {});
     var upkeep = new Upkeep(id(node), new HybridClock(0, 5_000), new SplittableRandom(node),
         List.of(catchUp, new LedgerWatch(engine.ledger())));

@@ -66,6 +66,21 @@ public record ScanPoint(int slot, long position) implements Comparable<ScanPoint
     return new ScanPoint(slot, position & ~LEFT_OUT);
   }
 
+  /** The place of a key. */
+  public static ScanPoint of(Key key) {
+    return new ScanPoint(key.slot(), key.position());
+  }
+
+  /** The place with this {@link #number}. */
+  public static ScanPoint ofNumber(long number) {
+    return new ScanPoint((int) (number >>> UNMARKED_SLOT_SHIFT), number & Key.LAST_POSITION);
+  }
+
+  /** How many places lie before this one. */
+  public long number() {
+    return (long) slot << UNMARKED_SLOT_SHIFT | position;
+  }
+
   public boolean isEnd() { return slot == SLOTS; }
 
   public boolean isBehind(Key key) {

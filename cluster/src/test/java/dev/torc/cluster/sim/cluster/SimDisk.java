@@ -391,6 +391,9 @@ public final class SimDisk {
 
   /** The ledger and the executor borrow the store, so their steps do not wait in its queue. */
   StoreAnswer performNow(StoreStep step) {
+    if (step instanceof SlotStep.Fill fill) {
+      return SlotStep.Fill.answer(fill.merges().stream().map(this::performNow).toList());
+    }
     stepsFrom.add(unsynced.size());
     boolean reads = step instanceof StoreStep.Fetch || step instanceof StoreStep.Look
         || step instanceof StoreStep.SumElements || step instanceof HintStep.FetchKept;

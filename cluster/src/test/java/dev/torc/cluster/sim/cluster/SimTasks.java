@@ -38,7 +38,7 @@ final class SimTasks {
   static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress,
       Consumer<ProofState> proof) {
     Supplier<List<Integer>> counts = () -> cluster.replicaCounts().inUse();
-    var config = new CatchUpConfig(4, 300, 600, SimConfig.COORDINATOR.timeoutMillis(),
+    var config = new CatchUpConfig(4, 300, 20_000, SimConfig.COORDINATOR.timeoutMillis(),
         SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
     var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), counts, disk.store().disks()::known,
         state -> {});

@@ -87,7 +87,7 @@ final class Replica implements LedgerStore {
 
   private List<BackgroundTask> tasks() {
     var catchUp = new CatchUp(
-        new CatchUpConfig(4, 300, 600, TIMEOUT_MILLIS, TIMEOUT_MILLIS, Site.SKEW_MILLIS, 1 << 20, 1 << 20), store,
+        new CatchUpConfig(4, 300, 20_000, TIMEOUT_MILLIS, TIMEOUT_MILLIS, Site.SKEW_MILLIS, 1 << 20, 1 << 20), store,
         store.trees(), COUNTS, store.disks()::known, state -> {});
     Consumer<ProofState> onProof = state -> proof = state;
     return List.of(new AntiEntropy(SimConfig.ANTI_ENTROPY, store.trees(), catchUp::isTakingIn, round -> {}),

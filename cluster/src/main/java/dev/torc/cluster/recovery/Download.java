@@ -1,0 +1,220 @@
+package dev.torc.cluster.recovery;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.SlotAnswer;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanRanges;
+import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.MalformedException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.PriorityQueue;
+
+/**
+ * Merges all that one source holds in some parts of a slot range into this node's store. Each place is always in
+ * exactly one state: pending, on its way, or stored. A page that a busy store refuses is dropped and becomes pending
+ * again, so no page waits in memory.
+ *
+ * <p>
+ * Only the answer to a page tells where the next one begins. So a long rest is cut into parts, which are fetched at the
+ * same time. Positions are hashes, so the width of the last page predicts that of the next ones. That also holds within
+ * one large collection.
+ */
+final class Download {
+  private static final int MAX_PARTS = 32;
+  private static final int PAGES_IN_PART = 4;
+  /** A store writes so many records or bytes in about a millisecond. */
+  private static final int FILL_RECORDS = 128;
+  private static final int FILL_BYTES = 256 << 10;
+
+  enum State {
+    OPEN, DONE, SOURCE_FAILED, STORE_FAILED
+  }
+
+  private final RangeCatchUp catchUp;
+  private final NodeId source;
+  private final SlotSums stored;
+  /** The store gets its keys in their order, as far as possible. */
+  private final PriorityQueue<ScanRanges> pending = new PriorityQueue<>(Comparator.comparing(ScanRanges::first));
+  private final long lostBefore;
+  private int open;
+  private State result = State.DONE;
+  private long notBeforeMillis;
+  /** Since when the source has refused each page. */
+  private OptionalLong busySinceMillis = OptionalLong.empty();
+
+  /** @param stored gets each record that the store has taken */
+  Download(RangeCatchUp catchUp, NodeId source, ScanRanges parts, SlotSums stored) {
+    this.catchUp = catchUp;
+    this.source = source;
+    this.stored = stored;
+    this.lostBefore = catchUp.lostPages(source);
+    pending.add(parts);
+  }
+
+  State state() {
+    return open > 0 || hasPending() ? State.OPEN : result;
+  }
+
+  /** Whether pages are still to be asked for. */
+  boolean hasPending() {
+    return result == State.DONE && !pending.isEmpty();
+  }
+
+  /** Asks for as many pages as the window allows. */
+  void onTick(TaskContext context) {
+    // Otherwise all downloads from a source that hangs would wait for their timeouts in turn.
+    if (hasPending() && (!context.isLive(source) || catchUp.lostPages(source) > lostBefore)) {
+      result = State.SOURCE_FAILED;
+    }
+    while (hasPending() && context.now().steadyMillis() >= notBeforeMillis) {
+      var permit = catchUp.reserve(source, context);
+      if (permit.isEmpty()) {
+        return;
+      }
+      new Page(pending.remove(), permit.get()).ask(context);
+    }
+  }
+
+  /** @param pageWidth how many places the last page has covered */
+  private void addInParts(ScanRanges all, long pageWidth) {
+    var rest = all;
+    while (pending.size() + open < MAX_PARTS
+        && (rest.end().number() - rest.first().number()) / (2 * PAGES_IN_PART) > pageWidth) {
+      var cut = ScanPoint.ofNumber(rest.first().number() + PAGES_IN_PART * pageWidth);
+      pending.add(rest.before(cut));
+      rest = rest.from(cut);
+    }
+    if (!rest.isEmpty()) {
+      pending.add(rest);
+    }
+  }
+
+  /** One page, from its request until it is stored. */
+  private final class Page {
+    private final CopyWindow.Permit permit;
+    /** What was asked for; from the answer on, what that has covered. */
+    private ScanRanges parts;
+    private List<SlotStep.Fill> fills = List.of();
+    private int unanswered;
+    private boolean isRefused;
+
+    private Page(ScanRanges parts, CopyWindow.Permit permit) {
+      this.parts = parts;
+      this.permit = permit;
+    }
+
+    private void ask(TaskContext context) {
+      open++;
+      catchUp.send(source, SlotStep.Records.of(catchUp.range(), parts, permit.pageBytes()), context, this::onAnswer);
+    }
+
+    private void onAnswer(StoreAnswer answer, TaskContext context) {
+      long now = context.now().steadyMillis();
+      if (answer.content() instanceof SlotAnswer.Records page && !catchUp.isDropped() && take(page)) {
+        busySinceMillis = OptionalLong.empty();
+        store(context);
+        return;
+      }
+      if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.LOST) {
+        permit.onLost();
+      }
+      busySinceMillis = OptionalLong.of(busySinceMillis.orElse(now));
+      boolean mayRecover = isBusy(answer) && !answer.equals(SlotStep.UNREAD)
+          && now - busySinceMillis.getAsLong() < catchUp.timeoutMillis();
+      result = mayRecover || result != State.DONE ? result : State.SOURCE_FAILED;
+      isRefused = true;
+      end(now);
+    }
+
+    /** False if the page is malformed. */
+    private boolean take(SlotAnswer.Records page) {
+      var covered = parts.before(page.next());
+      try {
+        fills = fills(page, covered);
+      } catch (MalformedException | IllegalArgumentException broken) {
+        return false;
+      }
+      if (covered.isEmpty()) {
+        return false;
+      }
+      permit.onReceived(page);
+      addInParts(parts.from(page.next()), page.next().number() - parts.first().number());
+      parts = covered;
+      return true;
+    }
+
+    private void store(TaskContext context) {
+      unanswered = fills.size();
+      fills.forEach(fill -> catchUp.send(context.self(), fill, context, this::onFilled));
+      if (fills.isEmpty()) {
+        end(context.now().steadyMillis());
+      }
+    }
+
+    private void onFilled(StoreAnswer answer, TaskContext context) {
+      if (!RangeCatchUp.isConfirmed(answer)) {
+        isRefused = true;
+        result = isBusy(answer) ? result : State.STORE_FAILED;
+      }
+      if (--unanswered == 0) {
+        end(context.now().steadyMillis());
+      }
+    }
+
+    private void end(long nowMillis) {
+      open--;
+      if (isRefused) {
+        permit.onFailed();
+        pending.add(parts);
+        notBeforeMillis = nowMillis + CopyWindow.QUEUE_MILLIS;
+        return;
+      }
+      permit.onStored(nowMillis);
+      for (var fill : fills) {
+        catchUp.onCopied(fill.merges().size());
+        fill.merges().forEach(merge -> stored.add(merge.key(), merge.incoming()));
+      }
+    }
+  }
+
+  private static boolean isBusy(StoreAnswer answer) {
+    return answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.BUSY;
+  }
+
+  private static List<SlotStep.Fill> fills(SlotAnswer.Records page, ScanRanges wanted) {
+    var fills = new ArrayList<SlotStep.Fill>();
+    var merges = new ArrayList<StoreStep.Merge>();
+    long bytes = 0;
+    for (var kept : page.records()) {
+      if (!wanted.contains(ScanPoint.of(kept.key()))) {
+        continue;
+      }
+      if (!merges.isEmpty() && (bytes >= FILL_BYTES || !belongsTo(merges, kept.key()))) {
+        fills.add(new SlotStep.Fill(merges));
+        merges.clear();
+        bytes = 0;
+      }
+      merges.add(new StoreStep.Merge(kept.key(), RecordCodec.decode(kept.record().array())));
+      bytes += kept.key().bytes().size() + kept.record().size();
+    }
+    if (!merges.isEmpty()) {
+      fills.add(new SlotStep.Fill(merges));
+    }
+    return fills;
+  }
+
+  /** A small collection stays in one step, so the store writes its summary once. */
+  private static boolean belongsTo(List<StoreStep.Merge> merges, Key next) {
+    var last = merges.getLast().key();
+    return next.slot() == last.slot()
+        && merges.size() < (next.firstElement() == last.firstElement() ? 2 * FILL_RECORDS : FILL_RECORDS);
+  }
+}
