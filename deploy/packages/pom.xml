@@ -84,7 +84,7 @@
                 <copy todir="${home}" file="../../LICENSE"/>
                 <!-- The manual, and the files of deploy to which it links. They keep their places, so the links work. -->
                 <copy todir="${home}">
-                  <fileset dir="../.." includes="README.md,CHANGELOG.md,docs/**,deploy/alerts.yml,deploy/grafana-dashboard.json,deploy/kubernetes.yaml"/>
+                  <fileset dir="../.." includes="README.md,CHANGELOG.md,SECURITY.md,docs/**,deploy/alerts.yml,deploy/grafana-dashboard.json,deploy/kubernetes.yaml"/>
                 </copy>
                 <!-- A package lacks the other files of the checkout, so links to them become text. -->
                 <replaceregexp flags="g" encoding="UTF-8" replace="\1 (\2 in the source)"
