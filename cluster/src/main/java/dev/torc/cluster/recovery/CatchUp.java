@@ -109,7 +109,8 @@ public final class CatchUp implements BackgroundTask {
     }
     // A stamp further ahead is of a clock that was wrong. The sources refuse it, as they refused batches with it.
     stampMillis = Math.min(stampMillis, context.now().wallMillis() + 3 * config.maxSkewMillis());
-    if (now >= nextLookMillis && !context.ring().isEmpty()) {
+    boolean hasEnded = sinceMillis != 0 && !slots.isCatchingUp() && open.isEmpty();
+    if ((now >= nextLookMillis || hasEnded) && !context.ring().isEmpty()) {
       nextLookMillis = now + LOOK_MILLIS;
       listener.accept(state(context));
     }
@@ -125,6 +126,11 @@ public final class CatchUp implements BackgroundTask {
    * replica can only wait for other nodes.
    */
   public boolean isTakingIn() { return slots.isCatchingUp() && !isWaiting; }
+
+  @Override
+  public void onPeerUp(NodeId peer, TaskContext context) {
+    notBeforeMillis = isWaiting ? 0 : notBeforeMillis;
+  }
 
   /** Slots that cannot have proof are not tried. */
   public void onProof(ProofState state) {
@@ -221,7 +227,16 @@ public final class CatchUp implements BackgroundTask {
       IntStream.range(0, Slot.COUNT).forEach(other -> noteLoss(other, factors, context));
     }
     noteLoss(slot, factors, context);
-    return !slots.awaitsSalvage(slot) && open.stream().noneMatch(it -> it.range().covers(slot));
+    return !slots.awaitsSalvage(slot) && !isOpen(slot);
+  }
+
+  private boolean isOpen(int slot) {
+    for (int i = 0; i < open.size(); i++) {
+      if (open.get(i).range().covers(slot)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void noteLoss(int slot, List<Integer> factors, TaskContext context) {
@@ -236,9 +251,12 @@ public final class CatchUp implements BackgroundTask {
   /** The end of the range that starts at the slot, exclusive. */
   private int end(int slot, Sources sources, List<Integer> factors, TaskContext context) {
     int end = slot + 1;
+    int endOfRun = context.ring().endOfRun(slot);
     while (end < Math.min(Slot.COUNT, slot + RANGE_SLOTS) && slots.lacking(end).equals(slots.lacking(slot))
         && unproven.contains(end) == unproven.contains(slot) && slots.isLossAccepted(end) == slots.isLossAccepted(slot)
-        && mayBegin(end, factors, context) && sources(end, factors, context).equals(sources)) {
+        && slots.wholeness(end).equals(slots.wholeness(slot)) && mayBegin(end, factors, context)
+        && (end < endOfRun || sources(end, factors, context).equals(sources))) {
+      endOfRun = end < endOfRun ? endOfRun : context.ring().endOfRun(end);
       end++;
     }
     return end;

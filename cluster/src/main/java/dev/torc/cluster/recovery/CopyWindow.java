@@ -36,6 +36,8 @@ final class CopyWindow {
   private final CatchUpConfig config;
   private final TreeMap<NodeId, Path> paths = new TreeMap<>();
   private long openBytes;
+  /** The part of that in pages which have arrived. */
+  private long receivedBytes;
 
   /** The state for one source. */
   private final class Path {
@@ -80,6 +82,7 @@ final class CopyWindow {
     private final long roundTripMillis;
     private long heldBytes;
     private long sentBytes;
+    private boolean isReceived;
 
     private Permit(Path path, ByteRate rate, long askedMillis, long roundTripMillis) {
       this.path = path;
@@ -94,10 +97,14 @@ final class CopyWindow {
       return (int) Math.max(config.pageBytes(), Math.min(bytes, MAX_PAGE_BYTES));
     }
 
-    void onReceived(SlotAnswer.Records page) {
+    /** False if the page must be dropped, because earlier ones were far larger than expected. */
+    boolean admits(SlotAnswer.Records page) {
       path.sentBytes = AnswerSizes.sent(page);
       count(path.sentBytes + (long) OBJECT_BYTES * page.records().size(), path.sentBytes);
       path.usualBytes = Math.max(Math.max(heldBytes, config.pageBytes() / 2), path.usualBytes - path.usualBytes / 8);
+      isReceived = true;
+      receivedBytes += heldBytes;
+      return receivedBytes - heldBytes < 2 * config.windowBytes();
     }
 
     void onStored(long nowMillis) {
@@ -111,7 +118,7 @@ final class CopyWindow {
         // A window that is hardly used has not shown that the path carries more.
         path.resize(path.sizeBytes + bytes);
       }
-      count(0, sentBytes);
+      end();
     }
 
     void onLost() {
@@ -120,7 +127,12 @@ final class CopyWindow {
 
     void onFailed() {
       path.resize(path.sizeBytes / 2);
-      count(0, sentBytes);
+      end();
+    }
+
+    private void end() {
+      receivedBytes -= isReceived ? heldBytes : 0;
+      count(0, isReceived ? sentBytes : 0);
     }
 
     private void count(long held, long sent) {

@@ -25,7 +25,7 @@ import java.util.stream.IntStream;
  * may still contain the lost records. Without such trees, only the records of this copy count as held.
  *
  * <p>
- * A source that cannot compare sends all its records. One that cannot send may still be covered by a comparison.
+ * A source that cannot compare sends all its records. One that fails is asked again when another one has sent its records.
  */
 final class Copying {
   /** Approximate bytes for each node of a tree that is sent. */
@@ -110,17 +110,22 @@ final class Copying {
   }
 
   private void onEnded(NodeId source, Download.State state, TaskContext context) {
-    if (state == Download.State.STORE_FAILED) {
-      catchUp.fail(context);
-      return;
-    }
-    (state == Download.State.DONE ? covered : failed).add(source);
-    remaining.removeAll(covered);
-    // A source that has failed is compared again only after another one has sent records.
-    if (state == Download.State.SOURCE_FAILED && failed.containsAll(remaining)) {
-      catchUp.onCovered(covered::contains, context);
-    } else {
-      compare(context);
+    switch (state) {
+      case DONE -> {
+        covered.add(source);
+        remaining.remove(source);
+        failed.clear();
+        compare(context);
+      }
+      case SOURCE_FAILED -> {
+        failed.add(source);
+        if (failed.containsAll(remaining)) {
+          catchUp.onCovered(covered::contains, context);
+        } else {
+          compare(context);
+        }
+      }
+      case OPEN, STORE_FAILED -> catchUp.fail(context);
     }
   }
 }

@@ -8,6 +8,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.ScanRanges;
+import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.binary.MalformedException;
@@ -46,8 +47,10 @@ final class Download {
   private final long lostBefore;
   private int open;
   private State result = State.DONE;
+  private final Backoff pauses = new Backoff(CopyWindow.QUEUE_MILLIS, CatchUp.LOOK_MILLIS);
   private long notBeforeMillis;
-  /** Since when the source has refused each page. */
+  private boolean hasReceived;
+  /** Since when the source has refused or lost each page. */
   private OptionalLong busySinceMillis = OptionalLong.empty();
 
   /** @param stored gets each record that the store has taken */
@@ -71,8 +74,8 @@ final class Download {
   /** Asks for as many pages as the window allows. */
   void onTick(TaskContext context) {
     // Otherwise all downloads from a source that hangs would wait for their timeouts in turn.
-    if (hasPending() && (!context.isLive(source) || catchUp.lostPages(source) > lostBefore)) {
-      result = State.SOURCE_FAILED;
+    if (hasPending() && (!context.isLive(source) || (!hasReceived && catchUp.lostPages(source) > lostBefore))) {
+      fail(State.SOURCE_FAILED);
     }
     while (hasPending() && context.now().steadyMillis() >= notBeforeMillis) {
       var permit = catchUp.reserve(source, context);
@@ -83,11 +86,17 @@ final class Download {
     }
   }
 
+  private void fail(State reason) {
+    result = result == State.DONE ? reason : result;
+  }
+
   /** @param pageWidth how many places the last page has covered */
   private void addInParts(ScanRanges all, long pageWidth) {
     var rest = all;
-    while (pending.size() + open < MAX_PARTS
-        && (rest.end().number() - rest.first().number()) / (2 * PAGES_IN_PART) > pageWidth) {
+    // A page within one collection predicts nothing behind that collection.
+    long end = Math.min(all.end().number(),
+        pageWidth <= Key.LAST_PLACE ? all.first().number() | Key.LAST_PLACE : Long.MAX_VALUE);
+    while (pending.size() + open < MAX_PARTS && (end - rest.first().number()) / (2 * PAGES_IN_PART) > pageWidth) {
       var cut = ScanPoint.ofNumber(rest.first().number() + PAGES_IN_PART * pageWidth);
       pending.add(rest.before(cut));
       rest = rest.from(cut);
@@ -118,20 +127,32 @@ final class Download {
 
     private void onAnswer(StoreAnswer answer, TaskContext context) {
       long now = context.now().steadyMillis();
-      if (answer.content() instanceof SlotAnswer.Records page && !catchUp.isDropped() && take(page)) {
+      if (!(answer.content() instanceof SlotAnswer.Records page)) {
+        onFailure(answer, now);
+      } else if (permit.admits(page) && !catchUp.isDropped()) {
+        hasReceived = true;
         busySinceMillis = OptionalLong.empty();
-        store(context);
-        return;
+        if (take(page)) {
+          store(context);
+          return;
+        }
+        fail(State.SOURCE_FAILED);
       }
-      if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.LOST) {
-        permit.onLost();
-      }
-      busySinceMillis = OptionalLong.of(busySinceMillis.orElse(now));
-      boolean mayRecover = isBusy(answer) && !answer.equals(SlotStep.UNREAD)
-          && now - busySinceMillis.getAsLong() < catchUp.timeoutMillis();
-      result = mayRecover || result != State.DONE ? result : State.SOURCE_FAILED;
       isRefused = true;
       end(now);
+    }
+
+    /** Another source would begin a large collection again. So one that has sent pages may lose some. */
+    private void onFailure(StoreAnswer answer, long nowMillis) {
+      boolean isLost = answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.LOST;
+      if (isLost) {
+        permit.onLost();
+      }
+      busySinceMillis = OptionalLong.of(busySinceMillis.orElse(nowMillis));
+      boolean mayRecover = isLost ? hasReceived : isBusy(answer) && !answer.equals(SlotStep.UNREAD);
+      if (!mayRecover || nowMillis - busySinceMillis.getAsLong() >= catchUp.timeoutMillis()) {
+        fail(State.SOURCE_FAILED);
+      }
     }
 
     /** False if the page is malformed. */
@@ -145,7 +166,6 @@ final class Download {
       if (covered.isEmpty()) {
         return false;
       }
-      permit.onReceived(page);
       addInParts(parts.from(page.next()), page.next().number() - parts.first().number());
       parts = covered;
       return true;
@@ -162,7 +182,9 @@ final class Download {
     private void onFilled(StoreAnswer answer, TaskContext context) {
       if (!RangeCatchUp.isConfirmed(answer)) {
         isRefused = true;
-        result = isBusy(answer) ? result : State.STORE_FAILED;
+        if (!isBusy(answer)) {
+          fail(State.STORE_FAILED);
+        }
       }
       if (--unanswered == 0) {
         end(context.now().steadyMillis());
@@ -174,10 +196,11 @@ final class Download {
       if (isRefused) {
         permit.onFailed();
         pending.add(parts);
-        notBeforeMillis = nowMillis + CopyWindow.QUEUE_MILLIS;
+        notBeforeMillis = nowMillis < notBeforeMillis ? notBeforeMillis : nowMillis + pauses.nextMillis();
         return;
       }
       permit.onStored(nowMillis);
+      pauses.reset();
       for (var fill : fills) {
         catchUp.onCopied(fill.merges().size());
         fill.merges().forEach(merge -> stored.add(merge.key(), merge.incoming()));

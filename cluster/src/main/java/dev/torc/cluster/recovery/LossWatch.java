@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  * other owners. A healthy cluster sends nothing.
  *
  * <p>
- * The result may be a second old. So no slot becomes whole by it: a {@link Stretch} takes its proof from the answers
+ * The result may be a second old. So no slot becomes whole by it: a {@link RangeCatchUp} takes its proof from the answers
  * that carry the records.
  */
 public final class LossWatch implements BackgroundTask {

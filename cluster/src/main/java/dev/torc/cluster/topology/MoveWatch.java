@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Watches the slots that are moving, if this node is on the council. It asks the next owners whether they are ready,
@@ -26,7 +27,7 @@ public final class MoveWatch implements BackgroundTask {
   /** For members of the council that propose only if an earlier one fails to do so. */
   private static final long SELDOM_MILLIS = 1_000;
   private static final long TIMEOUT_MILLIS = 1_000;
-  /** A slot is called off if no new owner got on with it for this time. */
+  /** A slot is called off if a new owner for which it waits has not got on with any slot for this time. */
   private static final long STUCK_MILLIS = 30_000;
   /** A batch of slots that takes less time is followed by a larger one. */
   private static final long QUICK_MILLIS = 4_000;
@@ -46,6 +47,8 @@ public final class MoveWatch implements BackgroundTask {
   private final TreeSet<NodeId> empty = new TreeSet<>();
   /** Since when the live members have been up without a break. */
   private final TreeMap<NodeId, Long> upSince = new TreeMap<>();
+  /** When each new owner has last got on. A node copies its slots in turn, so most of them only wait. */
+  private final TreeMap<NodeId, Long> progressMillis = new TreeMap<>();
   private int slotsAtOnce = FIRST_SLOTS;
   private long begunMillis;
   private long nextLookMillis;
@@ -136,6 +139,7 @@ public final class MoveWatch implements BackgroundTask {
   @Override
   public void onPeerDown(NodeId peer, TaskContext context) {
     upSince.remove(peer);
+    progressMillis.remove(peer);
   }
 
   /**
@@ -144,11 +148,15 @@ public final class MoveWatch implements BackgroundTask {
    */
   private boolean askAbout(int slot, List<Integer> factors, Topology topology, TaskContext context) {
     var watched = moving.get(slot);
-    var nodes = factors.stream()
-        .flatMap(count -> Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), count).stream())
-        .distinct().filter(node -> !watched.ready.contains(node) && context.isLive(node)).toList();
+    var nodes = awaited(slot, factors, topology).filter(context::isLive).toList();
     nodes.forEach(node -> ask(node, slot, watched, context));
     return !nodes.isEmpty();
+  }
+
+  private Stream<NodeId> awaited(int slot, List<Integer> factors, Topology topology) {
+    return factors.stream()
+        .flatMap(count -> Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), count).stream())
+        .distinct().filter(node -> !moving.get(slot).ready.contains(node));
   }
 
   private void ask(NodeId node, int slot, Watched watched, TaskContext context) {
@@ -161,6 +169,7 @@ public final class MoveWatch implements BackgroundTask {
       boolean hasMore = answer instanceof StoreAnswer.Counted counted && counted.keys() > watched.keys;
       if (isReady && watched.ready.add(node) || hasMore) {
         watched.lastMillis = later.now().steadyMillis();
+        progressMillis.put(node, watched.lastMillis);
         // When the last slot is ready, the next step need not wait.
         nextLookMillis = isReady && isFirst && isAnswered() ? 0 : nextLookMillis;
         watched.keys = answer instanceof StoreAnswer.Counted counted ? counted.keys() : watched.keys;
@@ -192,7 +201,8 @@ public final class MoveWatch implements BackgroundTask {
     var stuck = new TreeSet<Integer>();
     moving.forEach((slot, watched) -> {
       ready.put(slot, new Seen.Ready(watched.since, new TreeSet<>(watched.ready)));
-      if (now - watched.lastMillis >= STUCK_MILLIS) {
+      if (now - watched.lastMillis >= STUCK_MILLIS && awaited(slot, factors, topology)
+          .anyMatch(node -> now - progressMillis.getOrDefault(node, watched.lastMillis) >= STUCK_MILLIS)) {
         stuck.add(slot);
       }
     });

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CopiedRecordsTest extends CopyRig {
   private static final int RECORDS = 600;
   private static final List<Integer> SLOTS = List.of(0, 1, 2, 700, Slot.COUNT - 1);
-  private static final CatchUpConfig CONFIG = new CatchUpConfig(4, 60, 4_000, 500, 0, 0, ByteRate.UNLIMITED,
+  private static final CatchUpConfig CONFIG = new CatchUpConfig(4, 60, 10_000, 500, 0, 0, ByteRate.UNLIMITED,
       ByteRate.UNLIMITED);
 
   private final TreeMap<NodeId, MemoryReplicaStore> stores = new TreeMap<>();

@@ -109,7 +109,9 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     says(tick(), asks(D, 13, compare(FIVE, ON_B)), asks(E, 14, compare(FIVE, ON_B)));
     answers(13, same());
     answers(14, failed());
-    says(tick(), store(15, complete(false)));
+    says(tick(), asks(E, 15, records(FROM)));
+    answers(15, failed());
+    says(tick(), store(16, complete(false)));
   }
 
   @Test
@@ -122,8 +124,10 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     stores(2, accepted());
     says(tick(), asks(C, 3, compare(THREE, ON_B)));
     answers(3, other());
+    says(tick(), asks(C, 4, records(FROM)));
+    answers(4, new SlotAnswer.Records(List.of(new SlotAnswer.Kept(KEY, Bytes.of("none"))), ScanPoint.END));
     says(tick());
-    says(tickAfter(AGAIN), asks(C, 4, records(FROM)));
+    says(tickAfter(AGAIN), asks(C, 5, records(FROM)));
   }
 
   @Test
@@ -160,6 +164,17 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     says(tickAfter(TIMEOUT), asks(C, 1, records(FROM)));
     answers(1, BUSY);
     says(tick(), asks(B, 2, records(FROM)));
+  }
+
+  @Test
+  void aSourceThatHasSentPagesMayLoseOneButNotTwoInARow() {
+    start(THREE, LACKS_RECORDS);
+    tick();
+    answers(0, page(BEHIND_KEY));
+    says(tick(), asks(C, 1, records(BEHIND_KEY)));
+    says(tickAfter(2 * TIMEOUT));
+    says(tickAfter(CopyWindow.QUEUE_MILLIS), asks(C, 2, records(BEHIND_KEY)));
+    says(tickAfter(2 * TIMEOUT), asks(B, 3, records(FROM)));
   }
 
   @Test

@@ -105,6 +105,17 @@ class MoveWatchTest {
   }
 
   @Test
+  void aSlotThatWaitsWhileItsNewOwnerCopiesOthersIsNotStuck() {
+    begin(JOINING);
+    context.pass(40_000);
+    context.answer(it -> new StoreAnswer.Counted(((SlotStep.IsReady) it.step()).slot() == MOVING ? 0 : 1));
+    look(0);
+    assertThat(progress.isStuck(MOVING, JOINING.epoch())).isFalse();
+    look(30_000);
+    assertThat(progress.isStuck(MOVING, JOINING.epoch())).isTrue();
+  }
+
+  @Test
   void aNodeWithoutASeatAsksNothing() {
     var other = new StepLog(node(4));
     other.follow(JOINING);

@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotMap;
@@ -19,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * The cluster as this node knows it. The object is immutable, and each change replaces it.
@@ -161,8 +161,7 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
 
   /** The numbers of replicas that keys may have: those of the policies, and 0 for the cluster's own. */
   public List<Integer> replicaCounts() {
-    return IntStream.concat(IntStream.of(0), policies.said().stream().flatMap(entry -> entry.policy().stream())
-        .flatMapToInt(policy -> policy.replicas().stream())).distinct().sorted().boxed().toList();
+    return ReplicaCounts.of(policies).inUse();
   }
 
   /** What an operator should do; empty until there is a topology. */
