@@ -46,7 +46,7 @@ import java.util.random.RandomGenerator;
  * <p>
  * The complication is an acceptor that follows an older epoch. It could vote for an epoch although it does not know who
  * may vote on it. So it gets the epoch before first. All that a member says as an acceptor is on disk before it is
- * sent.
+ * sent. A proposer sends its own vote to itself, so a vote that the disk refuses does not count.
  */
 public final class Agreement {
   private static final long INVITE_MILLIS = 500;
@@ -307,7 +307,7 @@ public final class Agreement {
     return live.contains(node);
   }
 
-  /** Asks this node last, because it answers at once, and its answer may begin the next phase. */
+  /** Asks this node last, so that the others get the question even if its own vote cannot be stored. */
   private void ask(Question question, long millis, Moment now, List<TopologyEffect> effects) {
     round.question = question;
     round.answers.clear();
@@ -317,8 +317,8 @@ public final class Agreement {
         effects.add(new Send(node, question));
       }
     }
-    if (round.asked().contains(self) && vote(question, effects) instanceof Answer own) {
-      onAnswer(self, own, now, effects);
+    if (round.asked().contains(self)) {
+      effects.add(new Send(self, vote(question, effects)));
     }
   }
 

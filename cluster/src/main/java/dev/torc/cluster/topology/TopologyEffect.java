@@ -5,13 +5,16 @@ import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 
-/** What an {@link Agreement} asks of its shell. The shell performs the effects in their order. */
+/**
+ * What an {@link Agreement} asks of its shell. The shell performs the effects in their order. If a write fails, it
+ * drops the later effects of that event.
+ */
 public sealed interface TopologyEffect {
 
-  /** Send a message. It may get lost, and a failure needs no report. */
+  /** Send a message. It may get lost, and a failure needs no report. One to this node is delivered at once. */
   record Send(NodeId to, TopologyMessage message) implements TopologyEffect {}
 
-  /** Persist the votes. They must be synced before any later effect is performed. */
+  /** Persist the votes, after the topology of the last {@link Follow}. They are synced before any later effect. */
   record SaveVotes(AcceptorState votes) implements TopologyEffect {}
 
   /** Persist the topology, synced before any later effect. This node follows it from now on. */

@@ -94,6 +94,8 @@ class TopologyScaleTest {
   private void perform(GossipNet.Node node, List<TopologyEffect> effects) {
     for (var effect : effects) {
       switch (effect) {
+        case TopologyEffect.Send own when own.to().equals(node.id) ->
+          perform(node, agreements.get(node.id).onMessage(node.id, own.message(), node.moment()));
         case TopologyEffect.Send send -> send(node.id, send.to(), send.message());
         case TopologyEffect.Follow follow -> {
           chosen = Optional.of(follow.topology());

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 
 /**
  * Some nodes that change their topology while messages are lost, repeated and late, and while nodes crash, lose their
- * disks and are cut off. It checks that an epoch has one value, and that a node which asks for the latest epoch gets
- * it.
+ * disks and are cut off. Their disks may also refuse writes. It checks that an epoch has one value, and that a node
+ * which asks for the latest epoch gets it.
  */
 final class AgreementSimulation {
   enum Mutant {
@@ -39,7 +39,9 @@ final class AgreementSimulation {
     /** An acceptor votes on an epoch although it does not follow the one before. */
     VOTES_AHEAD,
     /** Each node chooses the members that vote on the next epoch by itself. */
-    ANY_MAJORITY
+    ANY_MAJORITY,
+    /** A proposer counts its own vote although its disk has refused it. */
+    COUNTS_UNSAVED_VOTE
   }
 
   private static final int STEPS = 4_000;
@@ -51,10 +53,13 @@ final class AgreementSimulation {
   /** What a node has on its disk, and its process. */
   private final class Node {
     private final NodeId id;
+    /** Each value for which the disk has had a vote. */
+    private final List<Topology> accepted = new ArrayList<>();
     private Topology stored;
     private Topology storedBefore;
     private AcceptorState votes;
     private Agreement agreement;
+    private Optional<Topology> unsaved;
 
     private Node(NodeId id, Topology topology, long seat) {
       this.id = id;
@@ -65,6 +70,7 @@ final class AgreementSimulation {
     }
 
     private void start() {
+      unsaved = Optional.empty();
       agreement = new Agreement(id, mutant == Mutant.ANY_MAJORITY ? withAnyCouncil(stored) : stored, votes,
           random.split());
       nodes.keySet().forEach(agreement::onPeerUp);
@@ -85,16 +91,69 @@ final class AgreementSimulation {
       start();
     }
 
+    private void tick() {
+      storeEpoch();
+      perform(agreement.onTick(now()));
+    }
+
+    /** A failed write drops the later effects of its event. */
     private void perform(List<TopologyEffect> effects) {
       for (var effect : effects) {
         switch (effect) {
+          case TopologyEffect.Send own when own.to().equals(id) ->
+            perform(agreement.onMessage(id, own.message(), now()));
           case TopologyEffect.Send send -> network.add(new Post(id, send.to(), said(send.message())));
-          case TopologyEffect.SaveVotes save -> votes = save.votes();
-          case TopologyEffect.Follow follow -> onFollow(follow.topology());
+          case TopologyEffect.SaveVotes save -> {
+            if (!storeEpoch() || !write(() -> store(save.votes()))) {
+              perform(effects.stream().filter(it -> mutant == Mutant.COUNTS_UNSAVED_VOTE
+                  && it instanceof TopologyEffect.Send send && send.to().equals(id)).toList());
+              return;
+            }
+          }
+          case TopologyEffect.Follow follow -> {
+            checkStoredVotes(follow.topology());
+            unsaved = Optional.of(follow.topology());
+            if (!storeEpoch()) {
+              return;
+            }
+          }
           case TopologyEffect.Ended ended -> onEnded(ended);
           case TopologyEffect.Recovered recovered -> throw new IllegalStateException("no operator asked for that");
         }
       }
+    }
+
+    private void store(AcceptorState changed) {
+      votes = changed;
+      changed.value().ifPresent(accepted::add);
+    }
+
+    /** An unsaved vote seldom leads to a second value, so this checks the cause. */
+    private void checkStoredVotes(Topology next) {
+      var base = unsaved.orElse(stored);
+      if (hasFailingDisks && next.epoch() == base.epoch() + 1) {
+        long count = base.council().stream().filter(seat -> nodes.get(seat.node()).accepted.contains(next)).count();
+        if (2 * count <= base.council().size()) {
+          violation = Optional.of("no majority has stored a vote for epoch " + next.epoch());
+        }
+      }
+    }
+
+    /** Whether the disk has the latest epoch of the process now. */
+    private boolean storeEpoch() {
+      if (unsaved.isPresent() && write(() -> onFollow(unsaved.get()))) {
+        unsaved = Optional.empty();
+      }
+      return unsaved.isEmpty();
+    }
+
+    /** Whether the write succeeds. A failed one may still reach the disk. */
+    private boolean write(Runnable change) {
+      boolean fails = hasFailingDisks && !isQuiet && random.nextInt(4) == 0;
+      if (!fails || random.nextInt(4) == 0) {
+        change.run();
+      }
+      return !fails;
     }
 
     private TopologyMessage said(TopologyMessage message) {
@@ -125,8 +184,9 @@ final class AgreementSimulation {
       done += ended.isDone() ? 1 : 0;
       var latest = questions.remove(ended.change());
       answered += ended.isDone() && latest != null ? 1 : 0;
-      if (ended.isDone() && latest != null && stored.epoch() < latest) {
-        violation = Optional.of("epoch " + stored.epoch() + " is not the latest, " + latest + " is");
+      long epoch = unsaved.orElse(stored).epoch();
+      if (ended.isDone() && latest != null && epoch < latest) {
+        violation = Optional.of("epoch " + epoch + " is not the latest, " + latest + " is");
       }
     }
 
@@ -153,6 +213,7 @@ final class AgreementSimulation {
   private final TreeSet<NodeId> cut = new TreeSet<>();
   private final Topology founded;
   private Optional<String> violation = Optional.empty();
+  private boolean hasFailingDisks;
   private boolean isQuiet;
   private int diskLosses;
   private int done;
@@ -185,6 +246,11 @@ final class AgreementSimulation {
     }
     founded = Topology.first(Ring.of(members, 3));
     members.forEach(member -> add(member.id(), Seat.ofFounder(member.id()).number()));
+  }
+
+  AgreementSimulation withFailingDisks() {
+    hasFailingDisks = true;
+    return this;
   }
 
   private static RingMember place(int number) {
@@ -227,8 +293,7 @@ final class AgreementSimulation {
       disturb();
     }
     if (random.nextInt(4) == 0 || network.isEmpty()) {
-      var node = any();
-      node.perform(node.agreement.onTick(now()));
+      any().tick();
     } else {
       deliver();
     }

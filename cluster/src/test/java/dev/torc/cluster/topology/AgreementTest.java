@@ -41,6 +41,23 @@ class AgreementTest {
     assertThat(epochs).isGreaterThan(5 * SEEDS);
   }
 
+  @Test
+  void anEpochHasOneValueAlthoughDisksRefuseWrites() {
+    int epochs = 0;
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      var simulation = new AgreementSimulation(seed, Mutant.NONE).withFailingDisks();
+      assertThat(simulation.run()).as("seed " + seed).isEmpty();
+      epochs += simulation.epochs();
+    }
+    assertThat(epochs).isGreaterThan(3 * SEEDS);
+  }
+
+  @Test
+  void theSimulationFindsAVoteThatCountsWithoutBeingStored() {
+    assertThat(LongStream.rangeClosed(1, 50).anyMatch(seed -> new AgreementSimulation(seed, Mutant.COUNTS_UNSAVED_VOTE)
+        .withFailingDisks().run().filter(it -> it.startsWith("no majority has stored")).isPresent())).isTrue();
+  }
+
   /** If a seed no longer shows its mutant, the message names one that does. */
   @ParameterizedTest
   @CsvSource({"FORGETS_VOTES, 65", "FORGETS_EPOCH, 1", "HIDES_ACCEPTED, 92", "VOTES_AHEAD, 543", "ANY_MAJORITY, 141"})

@@ -123,9 +123,8 @@ public final class Topologies {
   }
 
   private void callRoll(Moment now) {
-    var self = gossiper.self().id();
     for (var question : rollCall.onTick(agreement.topology(), gossiper::alive, now)) {
-      perform(question.to().equals(self) ? agreement.onMessage(self, question.message(), now) : List.of(question));
+      perform(List.of(question));
     }
     var council = rollCall.state(gossiper::alive);
     publication.onCouncil(council);
@@ -301,11 +300,10 @@ public final class Topologies {
     try {
       for (var effect : effects) {
         switch (effect) {
-          case TopologyEffect.Send own when own.to().equals(gossiper.self().id()) ->
-            rollCall.onMessage(own.to(), own.message());
+          case TopologyEffect.Send own when own.to().equals(gossiper.self().id()) -> onMessage(own.to(), own.message());
           case TopologyEffect.Send send -> post.accept(send.to(),
               new PeerMessage.OfTopology(0, 0, gossiper.self().id(), send.message()));
-          case TopologyEffect.SaveVotes save -> keeping.votes(save.votes());
+          case TopologyEffect.SaveVotes save -> save(save.votes());
           case TopologyEffect.Follow follow -> follow(follow.topology());
           case TopologyEffect.Ended ended -> end(ended.change(), ended.isDone()
               ? new TopologyRequest.Result.Made(gossiper.state())
@@ -317,6 +315,12 @@ public final class Topologies {
     } catch (EngineException failed) {
       LOG.warn("this node cannot vote on the topology, because its disk refuses writes: {}", failed.getMessage());
     }
+  }
+
+  /** These votes replace those on the epoch before. So that epoch must be on the disk first. */
+  private void save(AcceptorState votes) {
+    unsaved.ifPresent(this::follow);
+    keeping.votes(votes);
   }
 
   private String name(NodeId node) {

@@ -158,6 +158,8 @@ public final class SimTopology {
   private void perform(List<TopologyEffect> effects) {
     for (var effect : effects) {
       switch (effect) {
+        case TopologyEffect.Send own when own.to().equals(node.id()) ->
+          perform(agreement.onMessage(own.to(), own.message(), node.moment()));
         case TopologyEffect.Send send -> send(send.to(), send.message());
         case TopologyEffect.SaveVotes save -> votes = save.votes();
         case TopologyEffect.Follow follow -> {

@@ -138,6 +138,7 @@ final class Topologies {
   private void perform(List<TopologyEffect> effects) {
     for (var effect : effects) {
       switch (effect) {
+        case TopologyEffect.Send own when own.to().equals(node.id) -> onMessage(node.id, own.message());
         case TopologyEffect.Send send ->
           node.replica.send(send.to(), new PeerMessage.OfTopology(0, 0, node.id, send.message()));
         case TopologyEffect.SaveVotes save -> volume.votes = Optional.of(save.votes());

@@ -1,0 +1,145 @@
+package dev.torc.verticles.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.membership.GossipConfig;
+import dev.torc.cluster.membership.Gossiper;
+import dev.torc.cluster.membership.detection.DetectionConfig;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.TopologyMessage;
+import dev.torc.cluster.policy.PolicyLayers;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.AcceptorState;
+import dev.torc.cluster.ring.Ballot;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyExamples;
+import dev.torc.engine.config.EngineException;
+import dev.torc.verticles.admission.KeyKeeping;
+import dev.torc.verticles.security.ClusterKey;
+import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** The shell of one member, on a disk that may refuse writes. The test answers for the other members. */
+class TopologiesTest {
+  private static final NodeId SELF = new NodeId(1);
+  private static final NodeId SECOND = new NodeId(2);
+  private static final NodeId THIRD = new NodeId(3);
+  private static final TopologyRequest CHANGE = TopologyRequest.of(new OperatorChange.Limit(1_000), true);
+
+  private final FailingDisk disk = new FailingDisk();
+  private final List<TopologyMessage> sent = new ArrayList<>();
+  private final List<TopologyRequest.Result> results = new ArrayList<>();
+
+  @Test
+  void aCouncilOfOneDecidesAtOnce() {
+    memberOf(1).request(CHANGE, results::add);
+
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Made.class);
+    assertThat(disk.topology.terms().maxBytesPerSecond()).isEqualTo(1_000);
+  }
+
+  @Test
+  void aCouncilOfOneSpreadsNoEpochWithoutAStoredVote() {
+    var node = memberOf(2);
+    disk.isFailing = true;
+    node.request(CHANGE, results::add);
+    node.onMessage(SECOND, new TopologyMessage.Wanted(Topology.FIRST_EPOCH + 1));
+
+    assertThat(sent).isEmpty();
+  }
+
+  @Test
+  void aProposerWhoseVoteIsNotStoredNeedsAMajorityWithoutIt() {
+    var node = memberOf(3);
+    node.request(CHANGE, results::add);
+    node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
+    node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
+    disk.isFailing = true;
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
+    disk.isFailing = false;
+
+    node.onMessage(SECOND, new TopologyMessage.Accepted(lastQuestion()));
+    assertThat(results).isEmpty();
+    node.onMessage(THIRD, new TopologyMessage.Accepted(lastQuestion()));
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Made.class);
+  }
+
+  @Test
+  void aMemberVotesOnlyAfterItHasStoredTheEpochBefore() {
+    var node = memberOf(3);
+    var next = CHANGE.change().on(disk.topology).orElseThrow();
+    disk.isFailing = true;
+    node.onMessage(SECOND, new TopologyMessage.Chosen(next));
+    disk.isFailing = false;
+    node.onMessage(SECOND, new TopologyMessage.Prepare(7, next.epoch() + 1, new Ballot(1, 1)));
+
+    assertThat(sent).singleElement().isInstanceOf(TopologyMessage.Promised.class);
+    assertThat(disk.topology.epoch()).isEqualTo(next.epoch());
+  }
+
+  private long lastQuestion() {
+    return ((TopologyMessage.Question) sent.getLast()).id();
+  }
+
+  private Topologies memberOf(int members) {
+    var now = SystemClock.now();
+    var first = TopologyExamples.cluster(members, 3);
+    var self = Member.founding(SELF, "n1", 1, "127.0.0.1", 7_001, 17_001, "zone", "dc", 1)
+        .withStanding(MemberState.NORMAL, 1, 0);
+    var gossiper = new Gossiper(self, List.of(), List.of(), PolicyLayers.EMPTY,
+        new GossipConfig("c", 1_000, 3, 1_400, DetectionConfig.DEFAULT, members, 3, 5_000), new SplittableRandom(1));
+    gossiper.onTick(now);
+    var shared = new SharedView(new ClusterView(self, List.of(self), Ring.empty(), List.of(SELF), true,
+        PolicyTable.EMPTY, gossiper.health(now)), ClusterKey.none(Optional.empty()));
+    var views = new ViewBuilder(gossiper, shared, 3, disk, new KeyKeeping(shared.key(), null, "", () -> false), true);
+    var votes = AcceptorState.none(first.council().getFirst().number());
+    var node = new Topologies(gossiper, views, disk,
+        new Topologies.Saved(Optional.of(first), Optional.of(votes), false, List.of()), effects -> {},
+        (to, message) -> sent.add(((PeerMessage.OfTopology) message).message()), () -> {}, () -> {});
+    node.onTick(now);
+    return node;
+  }
+
+  private static final class FailingDisk implements Keeping {
+    private boolean isFailing;
+    private Topology topology;
+
+    private void write() {
+      if (isFailing) {
+        throw new EngineException("No space left on device");
+      }
+    }
+
+    @Override
+    public void topology(Topology latest) {
+      write();
+      topology = latest;
+    }
+
+    @Override
+    public void votes(AcceptorState votes) {
+      write();
+    }
+
+    @Override
+    public void members(List<Member> members) {}
+
+    @Override
+    public void policies(PolicyTable policies) {}
+
+    @Override
+    public void configured() {}
+
+    @Override
+    public void onRing(Ring ring) {}
+  }
+}
