@@ -2,35 +2,25 @@ package dev.torc.engine;
 
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.store.RocksReplicaStore;
-import java.util.function.Supplier;
 
 /**
- * Decides when a shard reads its records again ({@code SlotRebuild}). After an unclean stop it reads at once while the
- * shard is idle, and slowly while there are requests. A regular check of all records has long pauses between its parts,
- * because no request waits for it.
+ * The reading of all records of a shard ({@code SlotRebuild}). It is due after an unclean stop, and as a regular check.
  */
 final class SlotReading {
-  private static final int LOOKS = 500;
-  private static final int LOOKS_BESIDE_REQUESTS = 50;
-  private static final int REST = 4;
-  private static final long CHECK_REST_MILLIS = 20;
   /** After a clean stop, the slots have no filters of their records before the first check. */
   static final long EARLY_CHECK_MILLIS = 600_000;
 
   private final RocksReplicaStore store;
-  private final Supplier<Moment> time;
   private final long everyMillis;
   private volatile boolean wanted = true;
-  private long restUntilMillis;
   private long checkAtMillis;
   private long earlyCheckAtMillis;
 
-  SlotReading(RocksReplicaStore store, Supplier<Moment> time, long everyMillis) {
+  SlotReading(RocksReplicaStore store, Moment now, long everyMillis) {
     this.store = store;
-    this.time = time;
     this.everyMillis = everyMillis;
-    this.checkAtMillis = time.get().steadyMillis() + everyMillis;
-    this.earlyCheckAtMillis = time.get().steadyMillis() + EARLY_CHECK_MILLIS;
+    this.checkAtMillis = now.steadyMillis() + everyMillis;
+    this.earlyCheckAtMillis = now.steadyMillis() + EARLY_CHECK_MILLIS;
   }
 
   /**
@@ -40,9 +30,13 @@ final class SlotReading {
     wanted = true;
   }
 
-  /** Whether more work is due at once. */
-  boolean onTurn(boolean besideRequests) {
-    var now = time.get().steadyMillis();
+  boolean isDue(Moment now) {
+    return wanted || now.steadyMillis() >= Math.min(checkAtMillis, earlyCheckAtMillis);
+  }
+
+  /** Returns how many records it has read; 0 if these were the last ones. */
+  int perform(int records, Moment at) {
+    long now = at.steadyMillis();
     if (now >= earlyCheckAtMillis) {
       earlyCheckAtMillis = Long.MAX_VALUE;
       checkAtMillis = store.wantsFilters() ? now : checkAtMillis;
@@ -50,14 +44,8 @@ final class SlotReading {
     if (now >= checkAtMillis) {
       checkAtMillis = now + everyMillis;
       store.beginCheck();
-      wanted = true;
     }
-    if (!wanted || now < restUntilMillis && (besideRequests || store.isChecking())) {
-      return false;
-    }
-    wanted = store.readOn(besideRequests ? LOOKS_BESIDE_REQUESTS : LOOKS);
-    long ended = time.get().steadyMillis();
-    restUntilMillis = ended + REST * Math.max(1, ended - now) + (store.isChecking() ? CHECK_REST_MILLIS : 0);
-    return wanted && !store.isChecking();
+    wanted = store.readOn(records);
+    return wanted ? records : 0;
   }
 }

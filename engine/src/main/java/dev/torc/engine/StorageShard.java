@@ -3,9 +3,14 @@ package dev.torc.engine;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.RecordTask;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.upkeep.Scheduler;
+import dev.torc.cluster.upkeep.StepQueues;
+import dev.torc.cluster.upkeep.WorkKind;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.store.LoadedRecord;
@@ -13,7 +18,10 @@ import dev.torc.engine.store.RocksReplicaStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,8 +35,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The only thread that writes the slots of a shard and reads them from the disk. Event loops put batches into its
  * queue. The thread takes all waiting batches up to a limit, performs them as one with a single commit, and answers
- * each batch. Under load the batches grow, and the cost of each step falls. Between batches the thread removes expired
- * values, and reads records again where counts or trees are missing.
+ * each batch. Under load the batches grow, and the cost of each step falls.
  *
  * <p>
  * The steps of the ledger come first ({@link LedgerQueue}). While the thread is idle, an event loop reads cached
@@ -36,22 +43,13 @@ import org.slf4j.LoggerFactory;
  * {@link DiskReaders} wait for it in place of this thread.
  *
  * <p>
- * Background batches have their own queue. The thread takes one of them when there are no requests. So a request waits
- * for at most one background batch. If requests have kept all of them waiting for 10 ms, the thread takes several.
+ * Between batches the thread performs the slices of background work that the {@link Scheduler} grants: background
+ * batches, the removal of expired values, and the reading of all records.
  */
 public final class StorageShard {
-  /** A background batch should have no more steps. */
-  public static final int BACKGROUND_STEPS = 32;
-
   private static final Logger LOG = LoggerFactory.getLogger(StorageShard.class);
   private static final int MAX_STEPS = 4_096;
   private static final long MAX_BYTES = 16 << 20;
-  /** Under constant load, at least {@link #OVERDUE_BATCHES} are performed in each interval of this length. */
-  private static final long BACKGROUND_EVERY_MILLIS = 10;
-  private static final int OVERDUE_BATCHES = 8;
-  private static final int MOST_OVERDUE_BATCHES = 64;
-  /** The reaper needs two steps for a tombstone. With one more, it catches up. */
-  private static final int STEPS_FOR_A_WRITE = 3;
 
   private static final StoreAnswer NOT_TAKEN = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
       "the disk has taken no write for more than " + HeldWrites.PATIENCE_MILLIS + " ms; it is full or overloaded");
@@ -82,12 +80,13 @@ public final class StorageShard {
   private final ReentrantLock inUse = new ReentrantLock(true);
   private final AtomicLong idleMillis = new AtomicLong();
   private final ArrayDeque<StepBatch> taken = new ArrayDeque<>();
+  private final Scheduler scheduler = new Scheduler();
+  private final StepQueues<Sliced> scheduled = new StepQueues<>();
+  /** The background batches that have left their queue, and have steps left. */
+  private final Set<Sliced> unfinished = new LinkedHashSet<>();
   private final HeldWrites held = new HeldWrites();
   /** Whether the taken batches begin with writes that were held. */
   private boolean isRetry;
-  private long backgroundDueMillis;
-  /** The records that requests have written while background batches have waited. */
-  private long written;
   /** Whether a thread has waited for a long call of {@link #performNow}. The next call then does not overtake it. */
   private volatile boolean isOverdue;
   private volatile boolean stopping;
@@ -102,9 +101,8 @@ public final class StorageShard {
     this.host = host;
     this.maxQueuedSteps = limits.maxQueuedSteps();
     this.maxQueuedBytes = limits.maxQueuedBytes();
-    this.sweep = new ExpirySweep(store, host.time(), expired);
-    this.reading = new SlotReading(store, host.time(), limits.rebuildEveryMillis());
-    this.backgroundDueMillis = host.time().get().steadyMillis() + BACKGROUND_EVERY_MILLIS;
+    this.sweep = new ExpirySweep(store, expired);
+    this.reading = new SlotReading(store, host.time().get(), limits.rebuildEveryMillis());
     this.worker = new Thread(this::run, "torc-shard-" + number);
   }
 
@@ -190,7 +188,7 @@ public final class StorageShard {
       var answers = queue.isEmpty() && !stopping
           ? locks.around(batch.steps(), () -> store.performCached(batch.steps(), now), now)
           : List.<StoreAnswer>of();
-      sweep.onRequests(answers.size(), now);
+      scheduler.onRequests(0);
       return answers;
     } finally {
       inUse.unlock();
@@ -237,8 +235,7 @@ public final class StorageShard {
       return LedgerQueue.refusals(steps);
     }
     var now = host.time().get();
-    sweep.onRequests(steps.size(), now);
-    countWrites(steps);
+    scheduler.onRequests(writtenRecords(steps));
     return kind == RecordTask.Kind.MERGE_VOTED ? store.mergeVoted(steps, now) : store.performInAnyEpoch(steps, now);
   }
 
@@ -249,6 +246,7 @@ public final class StorageShard {
     }
     try {
       var answers = store.performCached(List.of(EpochStep.of(epoch, look)), host.time().get());
+      scheduler.onRequests(0);
       return answers.isEmpty() ? null : answers.getFirst();
     } finally {
       inUse.unlock();
@@ -273,16 +271,14 @@ public final class StorageShard {
     readers.load(keys, forReaders, next);
   }
 
-  /** Each written record may have to be swept and reaped one day. So background work gets a share that follows them. */
-  private void countWrites(List<StoreStep> steps) {
+  private static int writtenRecords(List<StoreStep> steps) {
     int records = 0;
     for (int i = 0; i < steps.size(); i++) {
       if (EpochStep.within(steps.get(i)) instanceof StoreStep.OnKey step && !step.isReadOnly()) {
         records += 1 + step.elements().size();
       }
     }
-    sweep.onWrites(records);
-    written += records;
+    return records;
   }
 
   private boolean enqueue(StepBatch batch) {
@@ -367,11 +363,9 @@ public final class StorageShard {
         if (hasTaken) {
           performTaken();
         }
-        busy |= hasTaken;
-        boolean more = performBackground(busy);
-        long restMillis = sweep.onTurn();
-        if (!reading.onTurn(busy) && !busy && !more && restMillis > 0) {
-          park(restMillis);
+        performBackground();
+        if (!busy && !hasTaken) {
+          park();
         } else if (inUse.hasQueuedThreads()) {
           inUse.unlock();
           inUse.lock();
@@ -410,33 +404,78 @@ public final class StorageShard {
     return !taken.isEmpty();
   }
 
-  /** Whether there was a background batch. */
-  private boolean performBackground(boolean besideRequests) {
-    long now = host.time().get().steadyMillis();
-    if (background.isEmpty() || besideRequests && now < backgroundDueMillis) {
-      backgroundDueMillis = background.isEmpty() ? now + BACKGROUND_EVERY_MILLIS : backgroundDueMillis;
-      written = background.isEmpty() ? 0 : written;
-      return false;
-    }
-    int overdue = Math.clamp(STEPS_FOR_A_WRITE * written / BACKGROUND_STEPS, OVERDUE_BATCHES, MOST_OVERDUE_BATCHES);
-    written = 0;
-    for (int left = besideRequests ? overdue : 1; left > 0 && !background.isEmpty(); left--) {
-      taken.add(background.poll());
-      performWithoutSync(taken.getFirst());
-    }
-    backgroundDueMillis = host.time().get().steadyMillis() + BACKGROUND_EVERY_MILLIS;
-    return true;
+  private boolean requestsWait() {
+    return !queue.isEmpty() || !unsorted.isEmpty() || !ofLedger.isEmpty() || inUse.hasQueuedThreads();
   }
 
-  /** The shard does not wait for the sync of the batch. */
-  private void performWithoutSync(StepBatch batch) {
-    var answers = store.performBackground(batch.steps(), host.time().get());
-    taken.clear();
-    if (store.awaitsSync()) {
-      late.whenOnDisk(store.opening(),
-          isOnDisk -> end(batch, isOnDisk ? answers : failed(batch, "the write is not on the disk")));
-    } else {
-      end(batch, answers);
+  private void performBackground() {
+    while (true) {
+      for (var batch = background.poll(); batch != null; batch = background.poll()) {
+        var sliced = new Sliced(batch);
+        unfinished.add(sliced);
+        scheduled.add(sliced, batch.steps());
+      }
+      var now = host.time().get();
+      var next = scheduler.next(kind -> isDue(kind, now), requestsWait() || held.isDue(now.steadyMillis()),
+          host.nanos().getAsLong());
+      if (next.isEmpty()) {
+        return;
+      }
+      int units = perform(next.get(), now);
+      scheduler.onPerformed(next.get(), units, host.nanos().getAsLong());
+    }
+  }
+
+  private boolean isDue(WorkKind kind, Moment now) {
+    return switch (kind) {
+      case EXPIRY -> !stopping && sweep.isDue(now);
+      case READING -> !stopping && reading.isDue(now);
+      case REAPING, REPAIR, COPY -> scheduled.isDue(kind);
+    };
+  }
+
+  /** Returns the units that the slice had. */
+  private int perform(Scheduler.Slice slice, Moment now) {
+    return switch (slice.kind()) {
+      case EXPIRY -> sweep.perform(slice.units(), now);
+      case READING -> reading.perform(slice.units(), now);
+      case REAPING, REPAIR, COPY -> {
+        var part = scheduled.take(slice);
+        part.batch().onPerformed(store.performBackground(part.steps(), now));
+        yield part.units();
+      }
+    };
+  }
+
+  /** A background batch with the answers of its slices so far. The shard does not wait for its sync. */
+  private final class Sliced {
+    private final StepBatch batch;
+    private final List<StoreAnswer> answers = new ArrayList<>();
+    private long answerBytes;
+    /** The opening of the database in the first slice that needs a sync. */
+    private OptionalInt unsynced = OptionalInt.empty();
+
+    private Sliced(StepBatch batch) {
+      this.batch = batch;
+    }
+
+    private void onPerformed(List<StoreAnswer> more) {
+      answers.addAll(more);
+      unsynced = unsynced.isEmpty() && store.awaitsSync() ? OptionalInt.of(store.opening()) : unsynced;
+      if (answers.size() < batch.steps().size()) {
+        long bytes = AnswerSizes.of(more);
+        answerBytes += bytes;
+        onUndelivered(bytes);
+        return;
+      }
+      onUndelivered(-answerBytes);
+      unfinished.remove(this);
+      if (unsynced.isPresent()) {
+        late.whenOnDisk(unsynced.getAsInt(),
+            isOnDisk -> end(batch, isOnDisk ? answers : failed(batch, "the write is not on the disk")));
+      } else {
+        end(batch, answers);
+      }
     }
   }
 
@@ -456,8 +495,7 @@ public final class StorageShard {
     var now = host.time().get();
     var steps = alone ? taken.getFirst().steps() : allSteps();
     var answers = locks.around(steps, () -> store.performUntilStalled(steps, now), now);
-    sweep.onRequests(answers.size(), now);
-    countWrites(steps);
+    scheduler.onRequests(writtenRecords(steps));
     if (isRetry && !answers.isEmpty()) {
       held.onTaken();
     }
@@ -507,15 +545,15 @@ public final class StorageShard {
     return all;
   }
 
-  private void park(long restMillis) {
+  private void park() {
     parked.set(true);
     long from = host.time().get().steadyMillis();
+    inUse.unlock();
     if (queue.isEmpty() && unsorted.isEmpty() && ofLedger.isEmpty() && background.isEmpty() && !stopping) {
-      long millis = held.isEmpty() ? restMillis : Math.min(restMillis, HeldWrites.RETRY_MILLIS);
-      inUse.unlock();
-      LockSupport.parkNanos(this, millis * 1_000_000);
-      inUse.lock();
+      long millis = held.isEmpty() ? ExpirySweep.EVERY_MILLIS : HeldWrites.RETRY_MILLIS;
+      LockSupport.parkNanos(this, Math.min(scheduler.restNanos(), millis * 1_000_000));
     }
+    inUse.lock();
     idleMillis.addAndGet(host.time().get().steadyMillis() - from);
     held.onPause();
     parked.set(false);
@@ -532,6 +570,7 @@ public final class StorageShard {
     for (var batch = held.take(); batch != null; batch = held.take()) {
       taken.add(batch);
     }
+    unfinished.forEach(sliced -> taken.add(sliced.batch));
     for (var batch : taken) {
       batch.onAnswers().accept(failed(batch, "the store has stopped: " + cause));
     }

@@ -4,6 +4,7 @@ import static dev.torc.engine.Scratch.fetch;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.EngineHost;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,7 +29,7 @@ class BackgroundTest {
   private Path directory;
   private final AtomicLong millis = new AtomicLong(1_000);
   private final EngineHost host = new EngineHost(() -> new Moment(millis.get(), Scratch.NOW.wallMillis()),
-      new SecureRandom(), Scratch.boot(Scratch.BOOT), broken -> {});
+      new SecureRandom(), Scratch.boot(Scratch.BOOT), broken -> {}).withNanos(() -> millis.get() * 1_000_000);
   private final Queue<String> done = new ConcurrentLinkedQueue<>();
 
   @Test
@@ -71,6 +73,18 @@ class BackgroundTest {
       over.get(60, TimeUnit.SECONDS);
     }
     assertThat(done).hasSize(20);
+  }
+
+  @Test
+  void aBatchOfManySlicesIsAnsweredWholeAndInItsOrder() throws Exception {
+    var steps = IntStream.range(0, 3_000).mapToObj(i -> put("k" + i, "" + i)).toList();
+    try (var engine = RocksEngine.open(Scratch.config(directory), host)) {
+      var answers = new CompletableFuture<List<StoreAnswer>>();
+      engine.shards().getFirst().submit(new StepBatch(steps, 1, true, answers::complete));
+      assertThat(answers.get(60, TimeUnit.SECONDS))
+          .map(answer -> ((StoreAnswer.Stored) answer).record().siblings().getFirst().content())
+          .isEqualTo(steps.stream().map(step -> ((StoreStep.Put) step).content()).toList());
+    }
   }
 
   private void requestOnAndOn(StorageShard shard, CompletableFuture<Void> over) {

@@ -28,7 +28,7 @@ class SlotReadingTest {
   void aDiskThatChangedByItselfIsFoundOutWhenItsTimeHasComeAndNotBefore() throws Exception {
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 1);
-      var reading = new SlotReading(store, () -> now, EVERY_MILLIS);
+      var reading = new SlotReading(store, now, EVERY_MILLIS);
       for (int i = 0; i < 50; i++) {
         Scratch.write(store, "k" + i, "v");
       }
@@ -48,7 +48,7 @@ class SlotReadingTest {
     stopped.close(new long[] {0});
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 2);
-      var reading = new SlotReading(store, () -> now, EVERY_MILLIS);
+      var reading = new SlotReading(store, now, EVERY_MILLIS);
 
       readFor(reading, SlotReading.EARLY_CHECK_MILLIS);
       assertThat(store.wantsFilters()).isTrue();
@@ -63,7 +63,8 @@ class SlotReadingTest {
   private void readFor(SlotReading reading, long millis) {
     long end = now.steadyMillis() + millis;
     while (now.steadyMillis() < end) {
-      while (reading.onTurn(false)) {
+      while (reading.isDue(now)) {
+        reading.perform(500, now);
       }
       now = now.plus(1_000);
     }

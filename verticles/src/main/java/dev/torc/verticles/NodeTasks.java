@@ -51,8 +51,6 @@ final class NodeTasks {
   private static final long NOTICE_MILLIS = 2_000;
   /** Longer version vectors are shortened after nodes have left. An entry takes 16 bytes. */
   private static final int MOST_VERSION_ENTRIES = 8;
-  /** How much a node reads to find such version vectors. */
-  private static final long READ_BYTES_PER_SECOND = 1 << 20;
   /** A busy store drops some ten million deleted elements in this time. */
   private static final long DROP_MILLIS = 10 * 60_000;
   private static final int REAPED_AT_ONCE = 256;
@@ -89,7 +87,7 @@ final class NodeTasks {
             replicasOf(node)),
         new ExpiryWatch(node.engine().expired()::next, node.notifications()::nextExpired, replicasOf(node),
             node.notifications()::onExpired),
-        new Baselines(reaping(node), replicasOf(node), MOST_VERSION_ENTRIES, READ_BYTES_PER_SECOND));
+        new Baselines(reaping(node), replicasOf(node), MOST_VERSION_ENTRIES));
   }
 
   private static long differences(NodeState node) {

@@ -6,7 +6,7 @@ import dev.torc.cluster.ring.SharedSlots;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +24,7 @@ import java.util.function.Consumer;
  * The first round with each peer starts at a random time, so that nodes that start together do not all compare at once.
  *
  * <p>
- * If another node reports that this node missed writes ({@link Trees#missed()}), it compares with all peers at once,
- * and faster than usual.
+ * If another node reports that this node missed writes ({@link Trees#missed()}), it compares with all peers at once.
  */
 public final class AntiEntropy implements BackgroundTask {
   private static final int AT_ONCE = 4;
@@ -35,7 +34,7 @@ public final class AntiEntropy implements BackgroundTask {
   private final Trees trees;
   private final BooleanSupplier isTakingIn;
   private final Consumer<PairRound> onRound;
-  private final Pace pace;
+  private final ByteRate rate;
   private final TreeMap<NodeId, Long> dueAt = new TreeMap<>();
   private final TreeMap<NodeId, Round> rounds = new TreeMap<>();
   /** The peers to compare with at once. */
@@ -47,13 +46,11 @@ public final class AntiEntropy implements BackgroundTask {
   private static final class Round {
     private final long startedAtMillis;
     private final List<Integer> counts;
-    private final boolean isUrgent;
     private final List<TreeExchange> exchanges = new ArrayList<>();
 
-    private Round(long startedAtMillis, List<Integer> counts, boolean isUrgent) {
+    private Round(long startedAtMillis, List<Integer> counts) {
       this.startedAtMillis = startedAtMillis;
       this.counts = counts;
-      this.isUrgent = isUrgent;
     }
   }
 
@@ -66,7 +63,7 @@ public final class AntiEntropy implements BackgroundTask {
     this.trees = trees;
     this.isTakingIn = isTakingIn;
     this.onRound = onRound;
-    this.pace = new Pace(config.maxBytesPerSecond());
+    this.rate = new ByteRate(config.maxBytesPerSecond());
   }
 
   @Override
@@ -111,9 +108,9 @@ public final class AntiEntropy implements BackgroundTask {
       dueAt.put(peer, context.now().steadyMillis() + config.intervalMillis());
       return;
     }
-    var round = new Round(context.now().steadyMillis(), counts, urgent.remove(peer));
+    var round = new Round(context.now().steadyMillis(), counts);
+    urgent.remove(peer);
     rounds.put(peer, round);
-    pace.hurry(rounds.values().stream().anyMatch(other -> other.isUrgent));
     next(peer, round, context);
     step(peer, round, context);
   }
@@ -121,8 +118,7 @@ public final class AntiEntropy implements BackgroundTask {
   private void next(NodeId peer, Round round, TaskContext context) {
     int replicas = round.counts.get(round.exchanges.size());
     var scope = new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), replicas);
-    round.exchanges.add(new TreeExchange(peer, scope, shared.with(peer, replicas), trees, pace,
-        config));
+    round.exchanges.add(new TreeExchange(peer, scope, shared.with(peer, replicas), trees, rate, config));
   }
 
   private void step(NodeId peer, Round round, TaskContext context) {
@@ -138,7 +134,6 @@ public final class AntiEntropy implements BackgroundTask {
 
   private void end(NodeId peer, Round round, TaskContext context) {
     rounds.remove(peer);
-    pace.hurry(rounds.values().stream().anyMatch(other -> other.isUrgent));
     boolean complete = round.exchanges.stream().allMatch(TreeExchange::isComplete);
     long repaired = round.exchanges.stream().mapToLong(TreeExchange::repaired).sum();
     long now = context.now().steadyMillis();

@@ -10,7 +10,8 @@ import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
+import dev.torc.cluster.upkeep.RequestWindow;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
@@ -30,12 +31,13 @@ import java.util.function.BiConsumer;
  *
  * <p>
  * The walk goes down before it goes sideways, and pauses while many keys wait for their second look. So it needs little
- * memory even if all keys differ. The second look reads outlines, and large records then travel in pieces. All requests
- * are paced, and new ones start only in {@link #onTick}.
+ * memory even if all keys differ. The second look reads outlines, and large records then travel in pieces. New requests
+ * start only in {@link #onTick}.
  */
 final class TreeExchange implements LeafLook.Exchange {
   static final long SECOND_LOOK_MILLIS = 1_000;
   private static final int SHOWN = 32;
+  private static final int MAX_IN_FLIGHT = 64;
   private static final int WAITING_LEAVES = 256;
   private static final int WAITING_KEYS = 4_096;
   /** Approximate bytes of a message and its answer without their contents. */
@@ -53,7 +55,8 @@ final class TreeExchange implements LeafLook.Exchange {
   private final TreeStep.Scope scope;
   private final SlotSet among;
   private final Trees trees;
-  private final Pace pace;
+  private final ByteRate rate;
+  private final RequestWindow window;
   private final AntiEntropyConfig config;
   private final ArrayDeque<Integer> nodes = new ArrayDeque<>();
   private final ArrayDeque<TreeStep.Digests> leaves = new ArrayDeque<>();
@@ -73,13 +76,14 @@ final class TreeExchange implements LeafLook.Exchange {
   private long repaired;
   private long bytes;
 
-  TreeExchange(NodeId peer, TreeStep.Scope scope, SlotSet among, Trees trees, Pace pace,
+  TreeExchange(NodeId peer, TreeStep.Scope scope, SlotSet among, Trees trees, ByteRate rate,
       AntiEntropyConfig config) {
     this.peer = peer;
     this.scope = scope;
     this.among = among;
     this.trees = trees;
-    this.pace = pace;
+    this.rate = rate;
+    this.window = new RequestWindow(config.timeoutMillis());
     this.config = config;
     nodes.add(TreeNodes.ROOT);
   }
@@ -115,7 +119,7 @@ final class TreeExchange implements LeafLook.Exchange {
 
   void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
-    while (openBytes < Outlines.PIECE_BYTES && pace.mayAsk(now)) {
+    while (openBytes < Outlines.PIECE_BYTES && underWay < window.size() && rate.hasRoom(now)) {
       if (!large.isEmpty()) {
         send(large.poll(), context);
       } else if (!waiting.isEmpty() && now - waiting.peek().sinceMillis >= SECOND_LOOK_MILLIS) {
@@ -269,13 +273,10 @@ final class TreeExchange implements LeafLook.Exchange {
   public void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then) {
     long asked = context.now().steadyMillis();
     underWay++;
-    pace.onAsked();
     count(node.equals(peer) ? HEAD_BYTES : 0);
     context.ask(node, step, config.timeoutMillis(), (answer, later) -> {
       underWay--;
-      long now = later.now().steadyMillis();
-      boolean isLost = answer instanceof StoreAnswer.Failed failed && failed.cause() != StoreAnswer.Cause.DISK;
-      pace.onAnswered(now - asked, isLost, now);
+      window.onAnswered(1, later.now().steadyMillis() - asked, MAX_IN_FLIGHT);
       then.accept(answer, later);
     });
   }
@@ -283,6 +284,6 @@ final class TreeExchange implements LeafLook.Exchange {
   @Override
   public void count(long more) {
     bytes += more;
-    pace.onBytes(more);
+    rate.onBytes(more);
   }
 }

@@ -410,6 +410,8 @@ public final class Coordinator {
       // The slots follow from the ring, so the message does not contain them.
       case TreeStep.Compare step -> event.effects.add(new Effect.Store(open.expectFor(origin, id),
           step.among(shared.with(step.scope().asker(), step.scope().replicas()))));
+      case StoreStep step when perform.isOfTask() ->
+        event.effects.add(new Effect.Store(open.expectFor(origin, id), perform.step(), true));
       case StoreStep.Merge step ->
         event.effects.add(
             new Effect.Store(open.expectMergeFor(origin, id, self, step, event.now),

@@ -18,10 +18,18 @@ public sealed interface Effect {
   /** A message on the connection that the request came by. It is dropped if that connection is closed. */
   record Answer(long origin, PeerMessage message) implements Effect {}
 
-  /** A step for this node's own store. The answer comes back under the ticket. */
-  record Store(long ticket, StoreStep step) implements Effect {
+  /**
+   * A step for this node's own store. The answer comes back under the ticket.
+   *
+   * @param isBackground whether the step waits for a slice of background work
+   */
+  record Store(long ticket, StoreStep step, boolean isBackground) implements Effect {
     /** The ticket, or the id of a message, for a step whose answer is not needed. */
     public static final long UNANSWERED = 0;
+
+    public Store(long ticket, StoreStep step) {
+      this(ticket, step, step.isBackground());
+    }
   }
 
   /** A round of ordered requests, for the executor's thread. Its end is an event of the coordinator. */

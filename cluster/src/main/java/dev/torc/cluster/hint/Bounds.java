@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.HintAnswer.Tally;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.HintStep.Why;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.upkeep.RequestWindow;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,10 +27,11 @@ final class Bounds {
   /** How many times a hint is looked at during the maximum age. A look is due at least once a minute. */
   private static final int LOOKS_AT_AGE = 8;
   private static final long LOOK_EVERY_MILLIS = 60_000;
+  private static final int MAX_BATCH = 64;
 
   private final HintLimits limits;
   private final Replicas replicas;
-  private final DeliveryPace pace = new DeliveryPace();
+  private final RequestWindow window = new RequestWindow(Transfer.TIMEOUT_MILLIS);
   private boolean isDue;
   private boolean isBusy;
   private long excessBytes;
@@ -53,19 +55,19 @@ final class Bounds {
   }
 
   void onTick(TaskContext context) {
-    if (!isDue || isBusy || context.ring().isEmpty() || pace.isPausing(context.now().steadyMillis())) {
+    if (!isDue || isBusy || context.ring().isEmpty()) {
       return;
     }
     isBusy = true;
     from = excessBytes > 0 ? 0 : from;
-    context.ask(context.self(), new HintStep.ListOldest(from, pace.batch()), TIMEOUT_MILLIS, this::onListed);
+    context.ask(context.self(), new HintStep.ListOldest(from, window.size()), TIMEOUT_MILLIS, this::onListed);
   }
 
   private void onListed(StoreAnswer answer, TaskContext context) {
     startedAt = context.now().steadyMillis();
     if (!(answer instanceof HintAnswer.Listed listed)) {
       isBusy = false;
-      pace.onFailed(startedAt);
+      isDue = false;
       return;
     }
     var leaving = new ArrayList<Transfer.Item>();
@@ -103,7 +105,7 @@ final class Bounds {
   private void onTransferred(List<Transfer.Item> items, TaskContext context) {
     long now = context.now().steadyMillis();
     isBusy = false;
-    pace.onDelivered(startedAt, now);
+    window.onAnswered(window.size(), now - startedAt, MAX_BATCH);
     for (int i = 0; i < items.size(); i++) {
       if (i < tooMany || !items.get(i).confirmed.isEmpty()) {
         letGo(items.get(i), context);

@@ -7,6 +7,8 @@ import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintAnswer.Pending;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Backoff;
+import dev.torc.cluster.upkeep.RequestWindow;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.List;
 import java.util.Optional;
@@ -22,11 +24,23 @@ import java.util.Optional;
  */
 final class Delivery {
   private static final long TIMEOUT_MILLIS = 1_000;
+  private static final long FIRST_WAIT_MILLIS = 500;
+  private static final long LONGEST_WAIT_MILLIS = 8_000;
+  /** Requests wait while an event loop handles a batch. */
+  static final int USUAL_BATCH = 256;
+  /** Only a failure shrinks a batch of this size. */
+  private static final int MIN_SLOW_BATCH = 64;
+  private static final int MAX_BATCH = 2_048;
+  /** If round trips are long, batches grow until they deliver the greatest backlog within this time. */
+  private static final long SCHEDULE_MILLIS = 20_000;
 
   private final NodeId owner;
   private final Replicas replicas;
   private final HintLimits limits;
-  private final DeliveryPace pace = new DeliveryPace();
+  private final RequestWindow window = new RequestWindow(Transfer.TIMEOUT_MILLIS);
+  private final Backoff backoff = new Backoff(FIRST_WAIT_MILLIS, LONGEST_WAIT_MILLIS);
+  private long resumesAt = Long.MIN_VALUE;
+  private long greatestBacklog;
   private Optional<Key> after = Optional.empty();
   private boolean isBusy;
   private boolean isDone;
@@ -45,29 +59,30 @@ final class Delivery {
 
   /** The owner has so many hints. */
   void begin(long hints) {
-    pace.onBacklog(hints);
+    greatestBacklog = Math.max(greatestBacklog, hints);
     isDone = false;
   }
 
   /** The owner is back. Delivered hints are gone, so delivery starts again at the first hint. */
   void onUp() {
-    pace.onUp();
+    resumesAt = Long.MIN_VALUE;
+    backoff.reset();
     extraMillis = 0;
     after = Optional.empty();
   }
 
   void onTick(TaskContext context) {
     boolean canBegin = context.isLive(owner) || !context.ring().isEmpty() && !replicas.isMember(owner, context);
-    if (isBusy || isDone || !canBegin || pace.isPausing(context.now().steadyMillis())) {
+    if (isBusy || isDone || !canBegin || context.now().steadyMillis() < resumesAt) {
       return;
     }
     isBusy = true;
-    context.ask(context.self(), new HintStep.ListKept(owner, after, pace.batch()), TIMEOUT_MILLIS, this::onListed);
+    context.ask(context.self(), new HintStep.ListKept(owner, after, window.size()), TIMEOUT_MILLIS, this::onListed);
   }
 
   private void onListed(StoreAnswer answer, TaskContext context) {
     if (!(answer instanceof HintAnswer.Listed listed)) {
-      end(false, context);
+      onFailed(context);
       return;
     }
     if (listed.hints().isEmpty()) {
@@ -101,17 +116,32 @@ final class Delivery {
     }
     long tookMillis = context.now().steadyMillis() - startedAt;
     extraMillis = tookMillis < Transfer.TIMEOUT_MILLIS / 2 ? 0 : 2 * tookMillis;
-    end(all, context);
+    if (all) {
+      onDelivered(items.size(), tookMillis, context);
+    } else {
+      onFailed(context);
+    }
   }
 
-  private void end(boolean delivered, TaskContext context) {
-    long now = context.now().steadyMillis();
+  private void onDelivered(int hints, long tookMillis, TaskContext context) {
     isBusy = false;
-    if (delivered) {
-      // The two round trips of a batch do not show how busy the owner is.
-      pace.onDelivered(Math.min(now, startedAt + 2 * context.farthestMillis(List.of(owner))), now);
-    } else {
-      pace.onFailed(now);
+    backoff.reset();
+    // A smaller batch would need the same two round trips, and a slow disk the same time for its sync.
+    long ownMillis = hints <= MIN_SLOW_BATCH ? 0 : tookMillis - 2 * context.farthestMillis(List.of(owner));
+    window.onAnswered(hints, ownMillis, maxBatch(greatestBacklog, tookMillis));
+    if (after.isPresent()) {
+      onTick(context);
     }
+  }
+
+  static int maxBatch(long backlog, long tookMillis) {
+    return Math.clamp(backlog * tookMillis / SCHEDULE_MILLIS, USUAL_BATCH, MAX_BATCH);
+  }
+
+  /** The batch was refused or not answered. */
+  private void onFailed(TaskContext context) {
+    isBusy = false;
+    window.halve();
+    resumesAt = context.now().steadyMillis() + backoff.nextMillis();
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
 
 /**
  * Delivers hints to their owners as soon as these can be reached. Every second it asks the store how many hints there
- * are. Each owner gets its hints at its own pace ({@link DeliveryPace}), independent of the others.
+ * are. Each owner gets its hints by a {@link Delivery} of its own, independent of the others.
  *
  * <p>
  * Hints that are too old or too many are given up ({@link Bounds}). This node then reports to the owner that it missed

@@ -27,8 +27,16 @@ public sealed interface PeerMessage {
     long deadlineMillis();
   }
 
-  /** A step for the receiver's store. */
-  record Perform(long id, long deadlineMillis, long hlc, StoreStep step) implements Ask {}
+  /**
+   * A step for the receiver's store.
+   *
+   * @param isOfTask marks a step as background work that requests use too, such as a merge. Format 4 omits it
+   */
+  record Perform(long id, long deadlineMillis, long hlc, StoreStep step, boolean isOfTask) implements Ask {
+    public Perform(long id, long deadlineMillis, long hlc, StoreStep step) {
+      this(id, deadlineMillis, hlc, step, false);
+    }
+  }
 
   /**
    * A step for the receiver's store, and for other nodes in its data centre. The receiver passes it on and returns the

@@ -12,7 +12,6 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.upkeep.BackgroundTask;
-import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.Past;
 import dev.torc.cluster.wire.record.RecordCodec;
@@ -42,7 +41,6 @@ public final class Baselines implements BackgroundTask {
   private final ReapingConfig config;
   private final ToIntFunction<Key> replicasOf;
   private final int mostEntries;
-  private final Pace pace;
   private long notBeforeMillis;
   private int roundsLeft;
   private Round round;
@@ -50,13 +48,11 @@ public final class Baselines implements BackgroundTask {
   /**
    * @param replicasOf N of a key by the policy of its prefix; 0: the ring's
    * @param mostEntries shorter version vectors stay
-   * @param maxBytesPerSecond how much of its own records the node reads for this
    */
-  public Baselines(ReapingConfig config, ToIntFunction<Key> replicasOf, int mostEntries, long maxBytesPerSecond) {
+  public Baselines(ReapingConfig config, ToIntFunction<Key> replicasOf, int mostEntries) {
     this.config = config;
     this.replicasOf = replicasOf;
     this.mostEntries = mostEntries;
-    this.pace = new Pace(maxBytesPerSecond);
   }
 
   /** The entries of nodes that have just left are too young. */
@@ -100,7 +96,6 @@ public final class Baselines implements BackgroundTask {
     private int atWork;
     private boolean mayGoOn;
     private boolean hasLeft;
-    private long askedMillis;
 
     private Round(List<SlotRange> ranges) {
       this.ranges = ranges;
@@ -138,19 +133,14 @@ public final class Baselines implements BackgroundTask {
     }
 
     private void onTick(TaskContext context) {
-      long now = context.now().steadyMillis();
-      if (mayGoOn && pace.mayAsk(now)) {
+      if (mayGoOn) {
         mayGoOn = false;
-        askedMillis = now;
-        pace.onAsked();
         context.ask(context.self(), new SlotStep.Records(ranges.get(range), from, PAGE_BYTES), config.timeoutMillis(),
             this::onPage);
       }
     }
 
     private void onPage(StoreAnswer answer, TaskContext context) {
-      long now = context.now().steadyMillis();
-      pace.onAnswered(now - askedMillis, false, now);
       if (isOver()) {
         return;
       }
@@ -160,7 +150,6 @@ public final class Baselines implements BackgroundTask {
       }
       from = page.next();
       for (var kept : page.records()) {
-        pace.onBytes(kept.record().size());
         if (isLong(kept)) {
           waiting.add(kept.key());
         }

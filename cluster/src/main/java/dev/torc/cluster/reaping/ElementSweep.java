@@ -24,8 +24,8 @@ import java.util.TreeSet;
  *
  * <p>
  * Each node does this for its own store, one page of elements after the other. Every replica makes the same tombstones,
- * because they keep the dots. While a page has deleted elements, the next one follows after a pause as long as the page
- * took. Otherwise the task reads one page a second.
+ * because they keep the dots. While a page has deleted elements, the next one follows with the next tick.
+ * Otherwise the task reads one page a second.
  *
  * <p>
  * After the last page it rests for longer. A busy queue leaves few elements, but the store must pass all those that it
@@ -44,7 +44,6 @@ public final class ElementSweep implements BackgroundTask {
   private final long patienceMillis;
   private ScanPoint next = ScanPoint.START;
   private long restUntilMillis = Long.MIN_VALUE;
-  private long beganMillis;
   private int open;
   private boolean hasDeleted;
   private long keptBytes;
@@ -63,7 +62,6 @@ public final class ElementSweep implements BackgroundTask {
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
     if (open == 0 && now >= restUntilMillis && !context.ring().isEmpty()) {
-      beganMillis = now;
       hasDeleted = false;
       keptBytes = 0;
       open++;
@@ -124,7 +122,7 @@ public final class ElementSweep implements BackgroundTask {
     if (--open == 0) {
       long now = context.now().steadyMillis();
       long idleMillis = Math.max(IDLE_MILLIS, next.equals(ScanPoint.START) ? patienceMillis / PART_OF_PATIENCE : 0);
-      restUntilMillis = now + (hasDeleted ? now - beganMillis : idleMillis);
+      restUntilMillis = now + (hasDeleted ? 0 : idleMillis);
     }
   }
 }

@@ -13,14 +13,12 @@ import java.util.function.ToIntFunction;
  * One pass over the deletions, slot by slot and page by page.
  *
  * <p>
- * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. At first
- * there is a pause after each page, as long as the page took. So a few deletions disturb no request. A pass that is not
- * done after a tenth of the interval has many: it stops pausing, and works on two large pages at once.
+ * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. A few
+ * pages are in flight. A pass that has outlasted the interval is behind the writers, and lists large pages.
  */
 final class Pass {
   /** A large page has the keys of so many usual ones. */
   static final int LARGE_PAGE = 4;
-  private static final int PART_WITH_PAUSES = 10;
 
   private static final int KEY_UNIT_BYTES = 4 << 10;
 
@@ -37,8 +35,6 @@ final class Pass {
   private final ArrayDeque<Window.Part> parts = new ArrayDeque<>();
   private ScanPoint next = ScanPoint.START;
   private int atWork;
-  private long beganMillis;
-  private long restUntilMillis;
   private long hurryFromMillis;
   private boolean isListing;
 
@@ -52,19 +48,14 @@ final class Pass {
 
   void begin(TaskContext context) {
     parts.addAll(window.parts(context.ring().firstReplicaRanges(context.self()), context.ring()));
-    beganMillis = context.now().steadyMillis();
-    hurryFromMillis = beganMillis + config.intervalMillis() / PART_WITH_PAUSES;
+    hurryFromMillis = context.now().steadyMillis() + config.intervalMillis();
     goOn(context);
   }
 
-  void onTick(TaskContext context) {
-    long now = context.now().steadyMillis();
-    boolean hurries = now >= hurryFromMillis;
-    int keys = config.pageKeys() * (hurries ? LARGE_PAGE : 1);
-    boolean hasRoom = hurries ? atWork <= keys : atWork == 0 && now >= restUntilMillis;
-    if (hasRoom && !isListing && !parts.isEmpty()) {
+  private void list(TaskContext context) {
+    if (atWork <= LARGE_PAGE * config.pageKeys() && !isListing && !parts.isEmpty()) {
       isListing = true;
-      beganMillis = now;
+      int keys = config.pageKeys() * (context.now().steadyMillis() >= hurryFromMillis ? LARGE_PAGE : 1);
       var part = parts.getFirst();
       context.ask(context.self(), new StoreStep.Leftovers(part.ranges(), next, part.horizon(), keys),
           config.timeoutMillis(), this::onPage);
@@ -108,9 +99,7 @@ final class Pass {
     if (atWork == 0 && !isListing && parts.isEmpty()) {
       ended.on();
     } else {
-      long now = context.now().steadyMillis();
-      restUntilMillis = now + now - beganMillis;
-      onTick(context);
+      list(context);
     }
   }
 }

@@ -61,12 +61,8 @@ public final class Reaper implements BackgroundTask {
 
   @Override
   public void onTick(TaskContext context) {
-    if (round != null) {
-      round.onTick(context);
-      return;
-    }
     long now = context.now().steadyMillis();
-    if (now >= nextRoundMillis && !context.ring().firstReplicaRanges(context.self()).isEmpty()) {
+    if (round == null && now >= nextRoundMillis && !context.ring().firstReplicaRanges(context.self()).isEmpty()) {
       nextRoundMillis = now + config.intervalMillis();
       if (Census.canAskAll(context) || isDivided(context.ring())) {
         round = new Round(now);
@@ -113,19 +109,12 @@ public final class Reaper implements BackgroundTask {
   /** One round. Answers that arrive after its end are ignored. */
   private final class Round {
     private final long beganMillis;
-    private Pass pass;
 
     private Round(long beganMillis) {
       this.beganMillis = beganMillis;
     }
 
     private boolean isOver() { return round != this; }
-
-    private void onTick(TaskContext context) {
-      if (pass != null) {
-        pass.onTick(context);
-      }
-    }
 
     private void onCensus(Census census, TaskContext context) {
       if (isOver()) {
@@ -139,8 +128,8 @@ public final class Reaper implements BackgroundTask {
         taken.removeFirst();
       }
       if (isOldEnough(taken.getFirst())) {
-        pass = new Pass(config, replicasOf, new Window(taken.getFirst(), census), this::isOver, () -> round = null);
-        pass.begin(context);
+        new Pass(config, replicasOf, new Window(taken.getFirst(), census), this::isOver, () -> round = null)
+            .begin(context);
       } else {
         round = null;
       }

@@ -15,7 +15,7 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
@@ -46,8 +46,8 @@ final class Release {
   private final int replicas;
   private final Trees trees;
   private final ToIntFunction<Key> replicasOf;
-  private final Pace pace;
-  private final Consumer<Release> ended;
+  private final ByteRate rate;
+  private final Consumer<TaskContext> onProgress;
   /** For each owner, the parts of the tree in which its records differ. */
   private final TreeMap<NodeId, TreeSet<Integer>> differing = new TreeMap<>();
   /** The hashes of this node's parts as they were compared, without the records that it has dropped since. */
@@ -56,19 +56,20 @@ final class Release {
   private ScanPoint next;
   private int waiting;
   private boolean isOver;
-  /** Whether the next page waits for the pace. */
-  private boolean isPaused;
-  private long askedMillis;
+  private boolean awaitsPage;
+  private boolean isReading;
+  private long pageBytes;
   /** The epoch by which the owners were chosen. */
   private long epoch;
 
-  Release(int slot, int replicas, Trees trees, ToIntFunction<Key> replicasOf, Pace pace, Consumer<Release> ended) {
+  /** @param onProgress called when the open requests are answered */
+  Release(int slot, int replicas, Trees trees, ToIntFunction<Key> replicasOf, ByteRate rate, Consumer<TaskContext> onProgress) {
     this.slot = slot;
     this.replicas = replicas;
     this.trees = trees;
     this.replicasOf = replicasOf;
-    this.pace = pace;
-    this.ended = ended;
+    this.rate = rate;
+    this.onProgress = onProgress;
     this.next = new ScanPoint(slot, 0);
   }
 
@@ -81,42 +82,46 @@ final class Release {
   }
 
   /** Answers that come later are ignored. */
-  void giveUp() {
+  void end() {
     isOver = true;
   }
 
-  private void end() {
-    if (!isOver) {
-      isOver = true;
-      ended.accept(this);
-    }
+  boolean isOver() { return isOver; }
+
+  /** Whether {@link #readPage} must follow. */
+  boolean awaitsPage() {
+    return awaitsPage;
   }
 
-  void begin(TaskContext context) {
+  boolean isReading() { return isReading; }
+
+  int heldRecords() {
+    return page.size();
+  }
+
+  long heldBytes() {
+    return pageBytes;
+  }
+
+  /** Returns false if one of the owners is down. */
+  boolean begin(TaskContext context) {
     epoch = context.ring().epoch();
     var owners = context.ring().preferenceList(slot, replicas).nodes();
     if (!owners.stream().allMatch(context::isLive)) {
-      end();
-      return;
+      return false;
     }
     var shown = TreeNodes.parts(slot).stream()
         .map(node -> new TreeStep.Shown(node, trees.hash(replicas, node, SlotSet.ALL))).toList();
     shown.forEach(part -> compared.put(part.node(), part.hash()));
     var scope = new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), replicas);
-    var together = new Together(this::list, context);
+    var together = new Together(later -> awaitsPage = true);
     for (var owner : owners) {
-      pace.onBytes((long) SHOWN_BYTES * shown.size());
+      rate.onBytes((long) SHOWN_BYTES * shown.size());
       together.ask(owner, new TreeStep.Compare(scope, SlotSet.NONE, shown), context,
           answer -> differing.put(owner, differing(answer)));
     }
     together.end(context);
-  }
-
-  void onTick(TaskContext context) {
-    if (isPaused && pace.mayAsk(context.now().steadyMillis())) {
-      isPaused = false;
-      list(context);
-    }
+    return true;
   }
 
   /** An owner that cannot compare is asked for each record. */
@@ -130,10 +135,12 @@ final class Release {
     return nodes;
   }
 
-  private void list(TaskContext context) {
-    var together = new Together(this::confirm, context);
+  void readPage(TaskContext context) {
+    awaitsPage = false;
+    isReading = true;
+    var together = new Together(this::confirm);
     together.ask(context.self(), new SlotStep.Records(new SlotRange(slot, slot), next, PAGE_BYTES), context, answer -> {
-      page.clear();
+      isReading = false;
       if (!(answer.content() instanceof SlotAnswer.Records records) || !take(records)) {
         end();
       }
@@ -148,7 +155,8 @@ final class Release {
     } catch (MalformedException broken) {
       return false;
     }
-    records.records().forEach(kept -> pace.onBytes(kept.key().bytes().size() + kept.record().size()));
+    pageBytes = records.records().stream().mapToLong(kept -> kept.key().bytes().size() + kept.record().size()).sum();
+    rate.onBytes(pageBytes);
     page.keySet().removeIf(key -> replicasOf.applyAsInt(key) != replicas);
     next = records.next();
     distrustChangedParts();
@@ -171,7 +179,7 @@ final class Release {
   /** Each owner syncs once for all questions of a page. If it has the same records, one question is enough. */
   private void confirm(TaskContext context) {
     var lacking = new TreeMap<NodeId, List<Key>>();
-    var together = new Together(later -> send(lacking, later), context, true);
+    var together = new Together(later -> send(lacking, later));
     differing.forEach((owner, nodes) -> {
       for (var key : page.keySet()) {
         if (nodes.contains(part(key)) || key.equals(page.firstKey())) {
@@ -187,7 +195,7 @@ final class Release {
   }
 
   private StoreStep.Confirm confirm(Key key) {
-    pace.onBytes(QUESTION_BYTES + key.bytes().size());
+    rate.onBytes(QUESTION_BYTES + key.bytes().size());
     return new StoreStep.Confirm(key, page.get(key).version(), true);
   }
 
@@ -196,9 +204,9 @@ final class Release {
       drop(context);
       return;
     }
-    var together = new Together(this::confirm, context);
+    var together = new Together(this::confirm);
     lacking.forEach((owner, keys) -> keys.forEach(key -> {
-      pace.onBytes(page.get(key).valueBytes() + QUESTION_BYTES);
+      rate.onBytes(page.get(key).valueBytes() + QUESTION_BYTES);
       together.ask(owner, new StoreStep.Merge(key, page.get(key)), context, answer -> {
         if (!(answer instanceof StoreAnswer.Merged)) {
           end();
@@ -210,12 +218,11 @@ final class Release {
 
   private void drop(TaskContext context) {
     var together = new Together(later -> {
-      if (next.isEnd()) {
-        end();
-      } else {
-        isPaused = true;
-      }
-    }, context);
+      page.clear();
+      pageBytes = 0;
+      isOver = next.isEnd();
+      awaitsPage = !isOver;
+    });
     page.forEach((key, record) -> together.ask(context.self(), new ReapStep.Release(key, record), context,
         answer -> compared.merge(part(key), RecordHash.of(key, record), (all, dropped) -> all ^ dropped)));
     together.end(context);
@@ -228,19 +235,10 @@ final class Release {
   /** Some requests, and what follows when all are answered. */
   private final class Together {
     private final Consumer<TaskContext> then;
-    private final boolean isSynced;
 
-    private Together(Consumer<TaskContext> then, TaskContext context) {
-      this(then, context, false);
-    }
-
-    /** @param isSynced whether the answers wait for the disk */
-    private Together(Consumer<TaskContext> then, TaskContext context, boolean isSynced) {
+    private Together(Consumer<TaskContext> then) {
       this.then = then;
-      this.isSynced = isSynced;
       waiting = 1;
-      askedMillis = context.now().steadyMillis();
-      pace.onAsked();
     }
 
     private void ask(NodeId node, StoreStep step, TaskContext context, Heard heard) {
@@ -256,15 +254,10 @@ final class Release {
     /** No further request follows. */
     private void end(TaskContext context) {
       if (--waiting == 0) {
-        long now = context.now().steadyMillis();
-        if (isSynced) {
-          pace.onSynced(now);
-        } else {
-          pace.onAnswered(now - askedMillis, false, now);
-        }
         if (!isOver) {
           then.accept(context);
         }
+        onProgress.accept(context);
       }
     }
   }

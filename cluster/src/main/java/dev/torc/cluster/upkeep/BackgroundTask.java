@@ -1,6 +1,7 @@
 package dev.torc.cluster.upkeep;
 
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Moment;
 
 /**
  * One kind of background work of a node. A task is single-threaded and never throws. It decides only by these calls and
@@ -17,6 +18,11 @@ public interface BackgroundTask {
 
   /** The peer cannot be reached any more. Open requests to it have been answered with {@code LOST} before this call. */
   default void onPeerDown(NodeId peer, TaskContext context) {}
+
+  /** Whether the task needs the next tick of the loop, although it has no open request. */
+  default boolean isUrgent(Moment now) {
+    return false;
+  }
 
   /** Whether the task judges data by its age. It gets no ticks while the time is not confirmed. */
   default boolean needsConfirmedTime() {

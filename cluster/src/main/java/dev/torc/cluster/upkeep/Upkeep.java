@@ -16,7 +16,9 @@ import dev.torc.cluster.time.DeadlineQueue;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -43,7 +45,7 @@ public final class Upkeep {
   private final HybridClock clock;
   private final RandomGenerator random;
   private final List<BackgroundTask> tasks;
-  private final TreeMap<Long, OpenRequest> openRequests = new TreeMap<>();
+  private final Map<Long, OpenRequest> openRequests = new LinkedHashMap<>();
   private final TreeMap<Long, BiConsumer<Outcome, TaskContext>> begun = new TreeMap<>();
   private final DeadlineQueue deadlines = new DeadlineQueue();
   private final TreeSet<NodeId> live = new TreeSet<>();
@@ -114,6 +116,9 @@ public final class Upkeep {
 
   /** Takes the messages of peers. Answers to requests of the coordinator are ignored. */
   public List<Effect> onPeerMessage(PeerMessage message, Moment now) {
+    if (openRequests.isEmpty()) {
+      return List.of();
+    }
     var event = new Event(now);
     switch (message) {
       case PeerMessage.Single single -> take(single, event);
@@ -159,6 +164,11 @@ public final class Upkeep {
   /** How many requests are not answered yet. */
   public int open() {
     return openRequests.size();
+  }
+
+  /** Whether the tasks need each tick of the loop. */
+  public boolean isBusy(Moment now) {
+    return !openRequests.isEmpty() || tasks.stream().anyMatch(task -> task.isUrgent(now));
   }
 
   private void answered(long id, StoreAnswer answer, Event event) {
@@ -225,10 +235,10 @@ public final class Upkeep {
       openRequests.put(id, new OpenRequest(node, then));
       deadlines.add(now.steadyMillis() + timeoutMillis, id);
       effects.add(node.equals(self)
-          ? new Effect.Store(id, EpochStep.of(ring.epoch(), step))
+          ? new Effect.Store(id, EpochStep.of(ring.epoch(), step), true)
           : new Effect.Send(node,
               new PeerMessage.Perform(id, now.wallMillis() + timeoutMillis, clock.last(),
-                  EpochStep.of(ring.epoch(), step))));
+                  EpochStep.of(ring.epoch(), step), !step.isBackground())));
     }
 
     @Override

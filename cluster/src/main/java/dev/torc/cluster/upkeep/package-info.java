@@ -4,6 +4,7 @@
  *
  * <p>
  * Start with {@link dev.torc.cluster.upkeep.BackgroundTask} and {@link dev.torc.cluster.upkeep.TaskContext}.
- * {@link dev.torc.cluster.upkeep.Upkeep} runs them.
+ * {@link dev.torc.cluster.upkeep.Upkeep} runs them, and the {@link dev.torc.cluster.upkeep.Scheduler} of each shard
+ * decides when their steps are performed.
  */
 package dev.torc.cluster.upkeep;

@@ -38,6 +38,8 @@ public final class PeerCodec {
   private static final int OF_TOPOLOGY = 6;
   private static final int SPREAD = 7;
   private static final int NOTICE = 8;
+  /** From format 5 on. */
+  private static final int PERFORM_OF_TASK = 20;
   /** The size of a kind, an id and a clock. */
   private static final int HEAD_BYTES = 17;
   private static final int FURTHER_BYTES = 16;
@@ -118,7 +120,8 @@ public final class PeerCodec {
   private static void writeSingle(PeerMessage.Single message, ByteWriter out) {
     switch (message) {
       case PeerMessage.Perform perform -> {
-        head(PERFORM, message, out).i64(perform.deadlineMillis());
+        int kind = perform.isOfTask() && out.format() > Format.FOURTH ? PERFORM_OF_TASK : PERFORM;
+        head(kind, message, out).i64(perform.deadlineMillis());
         StepCodec.write(perform.step(), out);
       }
       case PeerMessage.Spread spread -> {
@@ -154,6 +157,7 @@ public final class PeerCodec {
     long hlc = in.i64();
     return switch (kind) {
       case PERFORM -> new PeerMessage.Perform(id, in.i64(), hlc, StepCodec.readStep(in));
+      case PERFORM_OF_TASK -> new PeerMessage.Perform(id, in.i64(), hlc, StepCodec.readStep(in), true);
       case SPREAD -> readSpread(id, hlc, in);
       case PERFORMED -> new PeerMessage.Performed(id, hlc, StepCodec.readAnswer(in));
       case FORWARD -> new PeerMessage.Forward(id, in.i64(), hlc, readRequest(in));

@@ -9,7 +9,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.upkeep.DelayWindow;
+import dev.torc.cluster.upkeep.RequestWindow;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -137,12 +137,12 @@ class DeliveryTranscriptTest {
     node.keepFirst(20);
     node.up(owner);
     node.passUntilSent(LOOK);
-    assertThat(node.sent()).isEqualTo(merges(owner, 0, DeliveryPace.FIRST));
+    assertThat(node.sent()).isEqualTo(merges(owner, 0, RequestWindow.FIRST));
     node.ignore();
     node.pass(Transfer.TIMEOUT_MILLIS + 400);
     assertThat(node.sent()).isEmpty();
     node.pass(200);
-    assertThat(node.sent()).isEqualTo(merges(owner, DeliveryPace.FIRST, DeliveryPace.FIRST + DeliveryPace.FIRST / 2));
+    assertThat(node.sent()).isEqualTo(merges(owner, RequestWindow.FIRST, RequestWindow.FIRST + RequestWindow.FIRST / 2));
   }
 
   @Test
@@ -153,14 +153,14 @@ class DeliveryTranscriptTest {
     node.answer();
     node.answer();
     node.passUntilSent(LOOK);
-    assertThat(node.sent()).isEqualTo(merges(owner, 4, 9));
+    assertThat(node.sent()).isEqualTo(merges(owner, 4, 12));
     node.down(owner);
     node.pass(20 * LOOK);
     assertThat(node.sent()).isEmpty();
     assertThat(node.kept()).isEqualTo(16);
     node.up(owner);
     node.pass(HandoffNode.TICK);
-    assertThat(node.sent()).isEqualTo(merges(owner, 4, 6));
+    assertThat(node.sent()).isEqualTo(merges(owner, 4, 8));
   }
 
   @Test
@@ -178,19 +178,36 @@ class DeliveryTranscriptTest {
   }
 
   @Test
-  void noMoreIsUnderWayToAnOwnerThanOneBatchAndAtMostHalfOfTheTimeAnyIs() {
+  void batchesDoubleAndFollowEachOtherWithoutAPause() {
     node.keepFirst(300);
     node.up(owner);
-    long busy = 0;
-    long all = 0;
-    while (node.kept() > 0) {
-      node.pass(HandoffNode.TICK);
-      all++;
-      assertThat(node.sent().size()).isLessThanOrEqualTo(DelayWindow.LARGEST);
+    node.passUntilSent(LOOK);
+    for (int hints : List.of(4, 8, 16, 32, 64, 128, 48)) {
+      assertThat(node.sent()).hasSize(hints);
       node.answer();
-      busy += node.sent().isEmpty() ? 0 : 1;
+      node.answer();
     }
-    assertThat(busy).isPositive().isLessThanOrEqualTo(all / 2 + 1);
+    assertThat(node.kept()).isZero();
+  }
+
+  @Test
+  void batchesAreLargeOnlyIfLongRoundTripsWouldDelayABacklog() {
+    assertThat(Delivery.maxBatch(100_000, 10)).isEqualTo(Delivery.USUAL_BATCH);
+    assertThat(100_000 / Delivery.maxBatch(100_000, 200) * 200).isLessThanOrEqualTo(20_000);
+  }
+
+  @Test
+  void eachFailureDoublesTheWaitUpToALimit() {
+    node.keepFirst(1);
+    node.up(owner);
+    node.passUntilSent(LOOK);
+    for (long waitMillis : List.of(500, 1_000, 2_000, 4_000, 8_000, 8_000)) {
+      node.answer(sent -> FAILED);
+      node.pass(waitMillis - 2 * HandoffNode.TICK);
+      assertThat(node.sent()).isEmpty();
+      node.pass(4 * HandoffNode.TICK);
+      assertThat(node.sent()).hasSize(1);
+    }
   }
 
   @Test

@@ -25,7 +25,7 @@ class BaselinesTest {
   private static final int MOST = 4;
   private static final ReapingConfig CONFIG = new ReapingConfig(HOUR, 0, TICK, 500, 10);
 
-  private final ReapingNet net = new ReapingNet(() -> new Baselines(CONFIG, key -> 0, MOST, 1 << 20));
+  private final ReapingNet net = new ReapingNet(() -> new Baselines(CONFIG, key -> 0, MOST));
 
   /** A record that so many nodes have written, one after the other. */
   private static StoredRecord writtenBy(int nodes) {

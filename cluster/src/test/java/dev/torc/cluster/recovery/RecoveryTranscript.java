@@ -155,7 +155,7 @@ abstract class RecoveryTranscript {
   }
 
   static Effect store(int n, StoreStep step) {
-    return new Effect.Store(FIRST + n, step);
+    return new Effect.Store(FIRST + n, step, true);
   }
 
   static StoreStep records(ScanPoint from) {

@@ -60,9 +60,22 @@ class GivenSlotsTest {
   }
 
   @Test
-  void onlyAFewSlotsBeginAtATime() {
+  void onlyAFewPagesAreReadAtATime() {
     task.onTick(context);
-    assertThat(context.taken().stream().map(StepLog.Asked::step).distinct()).as("comparisons").hasSize(4);
+    context.taken().forEach(it -> it.then().on(answer(it.step()), context));
+    assertThat(context.taken()).hasSize(4).allMatch(it -> it.step() instanceof SlotStep.Records);
+  }
+
+  @Test
+  void storesThatAnswerAtOnceDropAThousandSlotsInSixteenTicks() {
+    for (int tick = 0; tick < 16; tick++) {
+      task.onTick(context);
+      for (var asked = context.taken(); !asked.isEmpty(); asked = context.taken()) {
+        asked.forEach(it -> it.then().on(answer(it.step()), context));
+      }
+      context.pass(10);
+    }
+    assertThat(held).isEmpty();
   }
 
   /** Each record has about 1,000 bytes. */

@@ -14,7 +14,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.time.HybridClock;
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
@@ -36,8 +36,8 @@ class ReleaseTest {
   private final MemoryReplicaStore store = new MemoryReplicaStore(new HybridClock(0, 5_000), new SplittableRandom(1));
   private final StepLog context = new StepLog(node(9));
   private final List<StoreStep> steps = new ArrayList<>();
-  private final Release release = new Release(key(0).slot(), 0, store.trees(), key -> 0, new Pace(100 << 20),
-      ended -> {});
+  private final Release release = new Release(key(0).slot(), 0, store.trees(), key -> 0, new ByteRate(100 << 20),
+      later -> {});
 
   ReleaseTest() {
     context.follow(moved(new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow()));
@@ -73,7 +73,9 @@ class ReleaseTest {
   private void run() {
     for (int tick = 0; tick < 100; tick++) {
       context.pass(10);
-      release.onTick(context);
+      if (release.awaitsPage()) {
+        release.readPage(context);
+      }
       for (var asked : context.taken()) {
         steps.add(asked.step());
         asked.then().on(switch (asked.step()) {

@@ -17,7 +17,7 @@ import java.util.random.RandomGenerator;
  * @param onBroken called on a shard's thread when an invariant is broken; the node must stop then
  * @param replicaCounts finds the N of each key in what {@code RocksEngine.save} stored under a name; called once, when
  *   the engine opens
- * @param nanos steady time, by which reads from the disk are measured
+ * @param nanos steady time, by which reads from the disk and slices of background work are measured
  */
 public record EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken,
     Function<Function<String, Optional<byte[]>>, ReplicaCounts> replicaCounts, LongSupplier nanos) {

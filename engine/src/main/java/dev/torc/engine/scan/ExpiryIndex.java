@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.reaping.ExpiryTimes;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Outlines;
@@ -24,19 +25,12 @@ import org.rocksdb.WriteBatch;
  * <p>
  * For each bucket the shard holds in memory where the next sweep begins. So a sweep does not start without need, and
  * does not pass entries that it has deleted. This matters if a million keys expire at once.
- *
- * <p>
- * A rate limiter renews a collection with a short life again and again, often just after it has expired. That write
- * replaces the collection, so a batch that deletes it in between is wasted. While no client waits for the news, the
- * sweep therefore comes to such a collection after a delay.
  */
 public final class ExpiryIndex {
   private static final byte[] NOTHING = {};
   private static final int KEY_FROM = 1 + Long.BYTES;
   private static final int BUCKETS = EngineConfig.MAX_SHARDS;
 
-  /** Shorter than the time for which the other replicas leave an expired collection to the first one. */
-  private static final long DELAY_MILLIS = 2_000;
   /** The name of a field may have megabytes. A prefix of its entry leads to the same place, or a little before it. */
   private static final int MAX_REACHED_BYTES = 2_048;
 
@@ -47,7 +41,7 @@ public final class ExpiryIndex {
   private final byte[][] reached = new byte[BUCKETS][];
   private final List<Planned> planned = new ArrayList<>();
 
-  private long delayMillis;
+  private ExpiryTimes times = new ExpiryTimes(false);
 
   private record Planned(Key key, long atMillis) {}
 
@@ -60,7 +54,7 @@ public final class ExpiryIndex {
   public record Due(byte[] entry, Key key) {}
 
   public void allowDelay(boolean isAllowed) {
-    delayMillis = isAllowed ? DELAY_MILLIS : 0;
+    times = new ExpiryTimes(isAllowed);
   }
 
   public void forget() {
@@ -86,35 +80,14 @@ public final class ExpiryIndex {
     tables.put(batch, Table.EXPIRY, entry(bucket, atMillis, diskKey), NOTHING);
   }
 
-  /** When the only value of the record expires; {@link Content#NEVER} if it does not, or if there is no such value. */
-  private static long onlyExpiry(StoredRecord record) {
-    return record.siblings().size() != 1 || record.siblings().getFirst().content().isTombstone()
-        ? Content.NEVER
-        : record.siblings().getFirst().content().expiresAtMillis();
-  }
-
-  /**
-   * Whether a write needs no entry, because it only puts off an expiry that is still ahead, or in its delay. The sweep
-   * finds the key by the earlier entry, and plans to come back. A release of format 2 does not do that.
-   */
+  /** As {@link ExpiryTimes#isPutOff}. */
   public boolean isPutOff(StoredRecord before, StoredRecord now, StepContext context) {
-    long earlier = onlyExpiry(before);
-    return earlier != Content.NEVER && earlier <= onlyExpiry(now)
-        && earlier > context.now().wallMillis() - Math.min(delayOf(before), delayOf(now));
+    return times.isPutOff(before, now, context.now().wallMillis());
   }
 
-  /**
-   * When the sweep must come back to the only value of a record. It is not after the present if there is no such value,
-   * or if the value is due.
-   */
+  /** As {@link ExpiryTimes#nextLookMillis}. */
   public long nextLookMillis(Due due, StoredRecord record, long wallMillis) {
-    long atMillis = onlyExpiry(record);
-    boolean isRenewed = atMillis != Content.NEVER && atMillis != time(due.entry);
-    return isRenewed && atMillis < wallMillis + DELAY_MILLIS ? atMillis + delayOf(record) : atMillis;
-  }
-
-  private long delayOf(StoredRecord record) {
-    return delayMillis > 0 && record.collectionType().isPresent() ? delayMillis : 0;
+    return times.nextLookMillis(time(due.entry), record, wallMillis);
   }
 
   /** The next commit adds an entry for the key. */

@@ -1,6 +1,7 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.reaping.ExpiryTimes;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Outlines;
@@ -30,8 +31,6 @@ final class ExpiryRun {
   private static final int ELEMENTS_FOR_VALUE = 8;
   /** What a visit costs before its first element, in elements. */
   private static final int ELEMENTS_FOR_VISIT = 8;
-  private static final long LEAST_AGAIN_MILLIS = 3_000;
-  private static final long MOST_AGAIN_MILLIS = 60_000;
 
   private final ExpiryIndex expiry;
   private final CollectionCounts collections;
@@ -97,7 +96,7 @@ final class ExpiryRun {
       expiry.plan(key, later);
     } else if (since.isPresent()) {
       overdue.merge(root.id, since.getAsLong(), Math::min);
-      expiry.plan(key, wallMillis + Math.clamp(wallMillis - since.getAsLong(), LEAST_AGAIN_MILLIS, MOST_AGAIN_MILLIS));
+      expiry.plan(key, ExpiryTimes.nextReportMillis(since.getAsLong(), wallMillis));
     }
     return true;
   }

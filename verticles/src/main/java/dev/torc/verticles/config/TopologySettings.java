@@ -1,6 +1,6 @@
 package dev.torc.verticles.config;
 
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.verticles.config.file.Settings;
 
 /**
@@ -9,20 +9,20 @@ import dev.torc.verticles.config.file.Settings;
  * @param join whether a node that is no member yet asks the seeds to take it in. Otherwise it founds a cluster
  * @param replaces the name of a member that is gone for good, and whose place the node takes; empty for none
  * @param maxBytesPerSecond how much the node copies for slots that move, unless an operator has set another pace;
- *   {@link Pace#SPARE} for what disks and network have to spare
+ *   {@link ByteRate#UNLIMITED} for no limit
  */
 public record TopologySettings(boolean join, String replaces, long maxBytesPerSecond) {
   public TopologySettings {
     if (!replaces.isEmpty()) {
       Allowed.word("torc.topology.replaces", replaces);
     }
-    if (maxBytesPerSecond != Pace.SPARE) {
+    if (maxBytesPerSecond != ByteRate.UNLIMITED) {
       Allowed.bytes("torc.topology.max-bytes-per-second", maxBytesPerSecond, 64L << 10, 1L << 30);
     }
   }
 
   static TopologySettings from(Settings settings) {
     return new TopologySettings(settings.flag("torc.topology.join"), settings.text("torc.topology.replaces"),
-        settings.autoOrBytes("torc.topology.max-bytes-per-second", Pace.SPARE));
+        settings.autoOrBytes("torc.topology.max-bytes-per-second", ByteRate.UNLIMITED));
   }
 }

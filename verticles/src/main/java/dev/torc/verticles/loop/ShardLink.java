@@ -4,6 +4,8 @@ import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.upkeep.StepQueues;
+import dev.torc.cluster.upkeep.WorkKind;
 import dev.torc.engine.ReadBatch;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.StorageShard;
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * One event loop's link to one storage shard. The steps of a turn go there as one batch, and their answers return as
- * one. Background steps go in small batches, because a request may have to wait for one of them.
+ * one. Background steps go in small batches of one kind, because requests wait while the loop handles their answers.
  *
  * <p>
  * A read of a long range of a collection takes the shard milliseconds, and a pipeline may have a thousand of them. So
@@ -29,6 +31,7 @@ final class ShardLink {
   private static final StoreAnswer BUSY = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many storage steps are waiting");
 
+  private static final int BACKGROUND_STEPS = 128;
   private static final int LONG_READS_AT_ONCE = 16;
   private static final long QUICK_NANOS = 20_000_000;
   private static final int MOST_LONG_READS = 65_536;
@@ -129,11 +132,11 @@ final class ShardLink {
     steps = new ArrayList<>(batch.size());
     long batchBytes = bytes;
     bytes = 0;
-    if (shard.holdsWrites()) {
+    if (isBackground) {
+      submitInParts(batch, batchTickets);
+    } else if (shard.holdsWrites()) {
       submit(batch, batchTickets, StepBatch::isReadOnly, true, 0);
       submit(batch, batchTickets, StepBatch::isReadOnly, false, batchBytes);
-    } else if (isBackground) {
-      submitInParts(batch, batchTickets);
     } else if (shard.readsSlowly()) {
       submit(batch, batchTickets, ReadBatch::admits, false, batchBytes);
       submitReads(batch, batchTickets);
@@ -159,9 +162,14 @@ final class ShardLink {
     }
   }
 
+  /** The answer to a page does not wait for the steps behind it. */
   private void submitInParts(List<StoreStep> batch, long[] batchTickets) {
-    for (int from = 0; from < batch.size(); from += StorageShard.BACKGROUND_STEPS) {
-      int to = Math.min(batch.size(), from + StorageShard.BACKGROUND_STEPS);
+    for (int from = 0, to = 0; from < batch.size(); from = to) {
+      var kind = WorkKind.of(batch.get(from));
+      int steps = StepQueues.units(batch.get(from)) == 0 ? 1 : BACKGROUND_STEPS;
+      while (to < Math.min(batch.size(), from + steps) && WorkKind.of(batch.get(to)) == kind) {
+        to++;
+      }
       var part = batch.subList(from, to);
       submit(part, Arrays.copyOfRange(batchTickets, from, to), part.stream().mapToLong(StoreStep::valueBytes).sum());
     }

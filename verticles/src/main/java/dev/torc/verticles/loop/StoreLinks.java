@@ -49,15 +49,6 @@ final class StoreLinks {
 
   /** Scans, counts and comparisons may go to any shard, because they read what all shards have committed. */
   void add(Effect.Store store) {
-    add(store, store.step().isBackground());
-  }
-
-  /** Adds a step for which no request waits. */
-  void addBackground(Effect.Store store) {
-    add(store, true);
-  }
-
-  private void add(Effect.Store store, boolean isBackground) {
     if (EpochStep.within(store.step()) instanceof BatchStep step) {
       addForLedger(step, store.ticket());
       return;
@@ -89,7 +80,7 @@ final class StoreLinks {
       case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
       case EpochStep step -> throw new IllegalArgumentException("an epoch within another: " + step);
     };
-    (isBackground ? background : requests).get(slot % requests.size()).add(store.ticket(), store.step());
+    (store.isBackground() ? background : requests).get(slot % requests.size()).add(store.ticket(), store.step());
   }
 
   /** The ledger is woken at the end of the turn, so that the steps of a turn share its sync. */

@@ -1,6 +1,5 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
@@ -28,7 +27,6 @@ public final class UpkeepShell {
   private final LongConsumer undelivered = this::onUndelivered;
   private final BackgroundTicks ticks = new BackgroundTicks(this::tick, this::isBusy);
   private Peers peers;
-  private LedgerState ledger;
 
   /**
    * @param coordinator of the same loop, for effects that are ordinary operations
@@ -46,7 +44,6 @@ public final class UpkeepShell {
 
   /** Must be called before the first step of a batch. */
   public void connect(RocksEngine engine) {
-    ledger = engine.ledger();
     stores.connect(engine);
   }
 
@@ -64,7 +61,7 @@ public final class UpkeepShell {
   }
 
   private boolean isBusy() {
-    return upkeep.open() > 0 || turn.clock().now().steadyMillis() >= ledger.overdueAtMillis();
+    return upkeep.isBusy(turn.clock().now());
   }
 
   private void tick() {
@@ -87,9 +84,7 @@ public final class UpkeepShell {
 
   /** Receives every message of the peers, and ignores those that answer no request. */
   public void onPeerMessage(PeerMessage message) {
-    if (upkeep.open() > 0) {
-      perform(upkeep.onPeerMessage(message, turn.clock().now()));
-    }
+    perform(upkeep.onPeerMessage(message, turn.clock().now()));
   }
 
   private void onStored(long[] tickets, List<StoreAnswer> answers) {
@@ -100,7 +95,7 @@ public final class UpkeepShell {
   private void perform(List<Effect> effects) {
     for (var effect : effects) {
       switch (effect) {
-        case Effect.Store store -> stores.addBackground(store);
+        case Effect.Store store -> stores.add(store);
         case Effect.Send send -> peers.sendBehind(send.to(), send.message(), undelivered);
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> coordinator.request(begin.request(),

@@ -83,7 +83,7 @@ class ShardLinkTest {
     assertThat(answered).doesNotHaveDuplicates();
   }
 
-  /** A request may have to wait for one batch of background work. */
+  /** A request may have to wait for the answers to one batch of background work. */
   @Test
   void backgroundStepsGoInSmallBatchesAndInTheirOrder(@TempDir Path directory) {
     var host = new EngineHost(() -> new Moment(System.nanoTime() / 1_000_000, System.currentTimeMillis()),
@@ -98,17 +98,17 @@ class ShardLinkTest {
         var link = new ShardLink(engine.shards().getFirst(), context, turn, new ValueSizes(0), true,
             (tickets, answers) -> {
               batches.add(tickets);
-              if (tickets[tickets.length - 1] == 99) {
+              if (tickets[tickets.length - 1] == 299) {
                 done.complete(null);
               }
             });
-        LongStream.range(0, 100).forEach(ticket -> link.add(ticket, READ));
+        LongStream.range(0, 300).forEach(ticket -> link.add(ticket, READ));
         turn.finish();
       });
       done.orTimeout(60, TimeUnit.SECONDS).join();
       vertx.close().toCompletionStage().toCompletableFuture().join();
     }
-    assertThat(batches).extracting(tickets -> tickets.length).containsExactly(32, 32, 32, 4);
+    assertThat(batches).extracting(tickets -> tickets.length).containsExactly(128, 128, 44);
     assertThat(batches.stream().flatMapToLong(LongStream::of)).isSorted();
   }
 }

@@ -5,6 +5,7 @@ import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.LinkedHashMap;
@@ -43,6 +44,11 @@ public final class LedgerWatch implements BackgroundTask {
 
   public LedgerWatch(LedgerState ledger) {
     this.ledger = ledger;
+  }
+
+  @Override
+  public boolean isUrgent(Moment now) {
+    return now.steadyMillis() >= ledger.overdueAtMillis();
   }
 
   @Override

@@ -20,6 +20,8 @@ import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.upkeep.Scheduler;
+import dev.torc.cluster.upkeep.StepQueues;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
@@ -82,6 +84,26 @@ public final class SimDisk {
   private static final class Shard {
     private List<Effect.Store> queue = new ArrayList<>();
     private boolean busy;
+    private final Scheduler scheduler = new Scheduler();
+    private final StepQueues<Effect.Store> background = new StepQueues<>();
+
+    /** Requests pass background steps, and their kinds pass each other. A slice takes no time here. */
+    private List<Effect.Store> inScheduledOrder() {
+      var ordered = new ArrayList<Effect.Store>(queue.size());
+      for (var asked : queue) {
+        if (asked.isBackground()) {
+          background.add(asked, List.of(asked.step()));
+        } else {
+          ordered.add(asked);
+        }
+      }
+      while (ordered.size() < queue.size()) {
+        var slice = scheduler.next(background::isDue, false, 0).orElseThrow();
+        ordered.add(background.take(slice).batch());
+        scheduler.onPerformed(slice, 1, 0);
+      }
+      return ordered;
+    }
   }
 
   private List<Shard> newShards() {
@@ -352,7 +374,7 @@ public final class SimDisk {
 
   private void batch(Shard shard) {
     shard.busy = true;
-    var batch = shard.queue;
+    var batch = shard.inScheduledOrder();
     shard.queue = new ArrayList<>();
     var answers = new ArrayList<StoreAnswer>();
     for (var asked : batch) {

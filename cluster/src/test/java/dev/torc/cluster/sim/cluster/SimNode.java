@@ -238,7 +238,7 @@ public final class SimNode {
     loops.all().forEach(SimLoop::quicken);
     placement = new SimPlacement(this);
     backgroundTicks = new BackgroundTicks(() -> turn(() -> upkeep.onTick(moment())),
-        () -> upkeep.open() > 0 || moment().steadyMillis() >= disk.ledger().overdueAtMillis());
+        () -> upkeep.isBusy(moment()));
     waiters = new SimWaiters(this);
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
         Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress, state -> proof = state).stream(),

@@ -56,8 +56,7 @@ final class SimTasks {
       tasks.add(new ElementSweep(0));
     }
     if (cluster.moves()) {
-      tasks.add(new Baselines(cluster.mutant().reaping(cluster.config().reaping()), cluster::replicasOf, MOST_ENTRIES,
-          1 << 20));
+      tasks.add(new Baselines(cluster.mutant().reaping(cluster.config().reaping()), cluster::replicasOf, MOST_ENTRIES));
       tasks.addAll(List.of(new NewSlots(disk.store(), counts),
           new GivenSlots(disk.store().trees(), cluster::replicasOf, 1 << 20),
           new MoveWatch(counts, SimLinks.NOTICE_MILLIS, cluster.mutant().watch(progress))));

@@ -3,7 +3,7 @@ package dev.torc.verticles.client.reply;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.topology.Balance;
-import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.Locale;
 import java.util.Optional;
@@ -57,7 +57,7 @@ public final class TopologyText {
     if (all < SMALL_BYTES) {
       return "";
     }
-    return bytesPerSecond == Pace.SPARE
+    return bytesPerSecond == ByteRate.UNLIMITED
         ? String.format(Locale.ROOT, ": %.1f GB", all / 1e9)
         : String.format(Locale.ROOT, ": %.1f GB, about %d min at full pace", all / 1e9,
             most / bytesPerSecond / 60 + 1);
