@@ -14,7 +14,7 @@ import java.util.function.ToIntFunction;
  *
  * <p>
  * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. A few
- * pages are in flight. A pass that has outlasted the interval is behind the writers, and lists large pages.
+ * pages are in flight. A pass that has taken most of the interval may fall behind the writers, so it lists large pages.
  */
 final class Pass {
   /** A large page has the keys of so many usual ones. */
@@ -48,7 +48,7 @@ final class Pass {
 
   void begin(TaskContext context) {
     parts.addAll(window.parts(context.ring().firstReplicaRanges(context.self()), context.ring()));
-    hurryFromMillis = context.now().steadyMillis() + config.intervalMillis();
+    hurryFromMillis = context.now().steadyMillis() + config.intervalMillis() * 3 / 4;
     goOn(context);
   }
 

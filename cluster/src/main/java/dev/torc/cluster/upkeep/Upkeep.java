@@ -9,6 +9,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -178,6 +179,11 @@ public final class Upkeep {
     }
   }
 
+  /** Whether a peer's shard would take the step for that of a request. Steps of batches go to its ledger. */
+  private static boolean needsMark(StoreStep step) {
+    return !step.isBackground() && !(step instanceof BatchStep);
+  }
+
   private static StoreAnswer lost(String reason) {
     return new StoreAnswer.Failed(StoreAnswer.Cause.LOST, reason);
   }
@@ -238,7 +244,7 @@ public final class Upkeep {
           ? new Effect.Store(id, EpochStep.of(ring.epoch(), step), true)
           : new Effect.Send(node,
               new PeerMessage.Perform(id, now.wallMillis() + timeoutMillis, clock.last(),
-                  EpochStep.of(ring.epoch(), step), !step.isBackground())));
+                  EpochStep.of(ring.epoch(), step), needsMark(step))));
     }
 
     @Override

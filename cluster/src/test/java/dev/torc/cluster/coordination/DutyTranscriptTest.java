@@ -27,6 +27,12 @@ class DutyTranscriptTest extends Transcript {
   }
 
   @Test
+  void aStepOfAPeersTaskIsBackgroundWork() {
+    says(coordinator.onPeerMessage(ORIGIN, new PeerMessage.Perform(THEIRS, now.wallMillis(), 0, fetch(), true), now),
+        new Effect.Store(FIRST, fetch(), true));
+  }
+
+  @Test
   void aStepThatComesAfterItsDeadlineAndTheSkewIsRefused() {
     long deadline = now.wallMillis() - SKEW;
     assertThat(perform(deadline)).hasSize(1);

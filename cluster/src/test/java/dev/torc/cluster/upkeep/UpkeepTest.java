@@ -3,6 +3,7 @@ package dev.torc.cluster.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -11,6 +12,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.PeerCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -75,6 +77,17 @@ class UpkeepTest {
     var store = (Effect.Store) upkeep.onTick(at(0)).getFirst();
     upkeep.onStored(new long[] {store.ticket() + 1, store.ticket()}, List.of(LATE, ANSWER), at(1));
     assertThat(answers).containsExactly(ANSWER);
+  }
+
+  @Test
+  void aStepThatRequestsUseTooIsBackgroundWorkHereAndAtAPeerOfFormatFive() {
+    var ask = (PeerMessage.Perform) sent(upkeep.onTick(at(0)));
+    assertThat(ask.isOfTask()).isTrue();
+    assertThat(PeerCodec.decode(PeerCodec.encode(ask))).isEqualTo(ask);
+    assertThat(PeerCodec.encode(ask, Format.FOURTH)).isEqualTo(
+        PeerCodec.encode(new PeerMessage.Perform(ask.id(), ask.deadlineMillis(), ask.hlc(), STEP), Format.FOURTH));
+    asked = SELF;
+    assertThat(((Effect.Store) upkeep.onTick(at(0)).getFirst()).isBackground()).isTrue();
   }
 
   @Test

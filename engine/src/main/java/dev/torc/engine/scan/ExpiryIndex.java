@@ -14,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -135,29 +137,28 @@ public final class ExpiryIndex {
   public List<Due> takeDue(Tables tables, int limit, long wallMillis) throws RocksDBException {
     var due = new ArrayList<Due>();
     long bytes = 0;
-    try (var entries = tables.iterate(Table.EXPIRY)) {
-      for (int bucket = shard; bucket < BUCKETS && due.size() < limit; bucket += shards) {
-        if (emptyBefore[bucket] > wallMillis) {
-          continue;
-        }
+    for (int bucket = shard; bucket < BUCKETS && due.size() < limit; bucket += shards) {
+      if (emptyBefore[bucket] > wallMillis) {
+        continue;
+      }
+      // Without the bound, RocksDB would pass all deleted entries of the following buckets.
+      try (var end = new Slice(new byte[] {(byte) (bucket + 1)});
+          var options = new ReadOptions().setFillCache(false).setIterateUpperBound(end);
+          var entries = tables.iterate(Table.EXPIRY, options)) {
         entries.seek(reached[bucket] == null ? entry(bucket, emptyBefore[bucket], NOTHING) : reached[bucket]);
         var entry = entries.isValid() ? entries.key() : null;
-        while (isIn(bucket, entry, wallMillis) && due.size() < limit && bytes < Outlines.PIECE_BYTES) {
+        while (entry != null && time(entry) <= wallMillis && due.size() < limit && bytes < Outlines.PIECE_BYTES) {
           bytes += entry.length;
           due.add(new Due(entry, DiskKey.parse(entry, KEY_FROM)));
           entries.next();
           entry = entries.isValid() ? entries.key() : null;
         }
-        boolean more = entry != null && entry[0] == bucket;
+        boolean more = entry != null;
         emptyBefore[bucket] = more ? time(entry) : Long.MAX_VALUE;
         reached[bucket] = more ? Arrays.copyOf(entry, Math.min(entry.length, MAX_REACHED_BYTES)) : null;
       }
     }
     return due;
-  }
-
-  private static boolean isIn(int bucket, byte[] entry, long wallMillis) {
-    return entry != null && entry[0] == bucket && time(entry) <= wallMillis;
   }
 
   private static long time(byte[] entry) {

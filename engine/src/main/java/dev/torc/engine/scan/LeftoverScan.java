@@ -25,8 +25,8 @@ import org.rocksdb.RocksDBException;
  * it finds the next one, and requests wait meanwhile.
  */
 final class LeftoverScan {
-  /** A look is a seek, or a read of a record. */
-  private static final int MAX_LOOKS = 500;
+  /** A look is a seek, or a read of a record. A page should take no longer than a slice or two. */
+  private static final int MAX_LOOKS = 150;
   private static final int SLOTS_AT_ONCE = 64;
   /** The cost of opening an iterator, as a number of looks at a key. */
   private static final int LOOKS_TO_BEGIN = 10;

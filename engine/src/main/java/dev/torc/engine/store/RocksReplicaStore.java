@@ -306,11 +306,6 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     return slots.wantsFilters();
   }
 
-  /** Whether the current reading only checks known slots, so that no request waits for it. */
-  public boolean isChecking() {
-    return slots.isChecking();
-  }
-
   @Override
   public long actor(int slot) {
     return actors.of(slot);

@@ -85,11 +85,6 @@ public final class SlotRebuild {
     return !filter.covers(shard) && counts.sum(SlotRange.ALL) < filter.capacity();
   }
 
-  /** Whether the current reading only checks known slots, so that no request waits for it. */
-  boolean isChecking() {
-    return checks;
-  }
-
   /** If keys have another N than before, all trees are built again. */
   void partitionBy(ReplicaCounts replicas) {
     if (replicas != partition) {
