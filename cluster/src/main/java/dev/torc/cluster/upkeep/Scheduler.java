@@ -12,7 +12,7 @@ import java.util.function.Predicate;
  *
  * <ul>
  * <li>On an idle shard, slices follow each other without a pause.
- * <li>Between requests, the shard rests after each slice. The work also loads event loops, compactions and the disk.
+ * <li>Between requests, the shard rests as long as each slice took. The work also loads event loops, compactions and the disk.
  * <li>Waiting requests go first, but background work keeps a quarter of the time.
  * <li>Writes earn further slices for the work that they cause. So it keeps up with any rate of writes.
  * </ul>
@@ -21,20 +21,21 @@ import java.util.function.Predicate;
  * The kinds that are due get equal time, by start-time fair queueing (Goyal, Vin, Cheng, 1996).
  */
 public final class Scheduler {
-  static final long SLICE_NANOS = 500_000;
+  static final long SLICE_NANOS = 1_000_000;
   /** A shard is idle after so long without a request. */
   static final long IDLE_NANOS = 100_000_000;
-  /** Between requests, background work gets one part in so many of the time. */
-  static final int PARTS_BETWEEN_REQUESTS = 2;
-  /** The same while requests wait. */
+  /** While requests wait, background work gets one part in so many of the time. */
   static final int PARTS_UNDER_LOAD = 4;
   /** Each slice has a fixed cost, such as a sync. Smaller slices would be no shorter. */
-  static final int MIN_UNITS = 16;
+  static final int MIN_UNITS = 32;
   private static final int MAX_UNITS = 1_024;
   /** One pause of the process or the disk counts as no more than so many slices, for either side. */
-  private static final int MAX_SLICES_CHARGED = 100;
+  private static final int MAX_SLICES_CHARGED = 50;
   /** The weight of the latest slice in the cost of a unit. */
   private static final double WEIGHT = 1 / 4.0;
+  /** A long slice has mostly waited for a core. So it raises the cost by little, and its rest is limited. */
+  private static final double MAX_RISE = 1.25;
+  private static final int MAX_SLICES_OF_REST = 2;
 
   /** @param isEarned whether writes have earned it. Then its time is no part of the shares */
   public record Slice(WorkKind kind, int units, boolean isEarned) {}
@@ -103,7 +104,7 @@ public final class Scheduler {
     long tookNanos = advanceTo(nowNanos);
     var account = accounts.get(slice.kind.ordinal());
     if (units >= MIN_UNITS) {
-      double measured = Math.clamp((double) tookNanos / units, 1, account.nanosOfUnit / WEIGHT);
+      double measured = Math.clamp((double) tookNanos / units, 1, account.nanosOfUnit * MAX_RISE);
       account.nanosOfUnit += WEIGHT * (measured - account.nanosOfUnit);
     }
     if (slice.isEarned) {
@@ -114,9 +115,9 @@ public final class Scheduler {
     account.virtualNanos += Math.max(1, tookNanos);
     owedNanos = Math.max(0, owedNanos) - tookNanos;
     // Slices that are shorter than usual add up, so that the thread does not sleep after each small step.
-    long restNanos = (PARTS_BETWEEN_REQUESTS - 1) * tookNanos;
-    restUntilNanos = Math.clamp(restUntilNanos, nowNanos - tookNanos - SLICE_NANOS, nowNanos - tookNanos) + tookNanos
-        + restNanos;
+    long beganNanos = nowNanos - tookNanos;
+    long savedNanos = beganNanos - Math.clamp(restUntilNanos, beganNanos - SLICE_NANOS, beganNanos);
+    restUntilNanos = nowNanos + Math.min(tookNanos, MAX_SLICES_OF_REST * SLICE_NANOS) - savedNanos;
   }
 
   /** How long the shard rests after an empty {@link #next}; {@link Long#MAX_VALUE} if no work was due. */

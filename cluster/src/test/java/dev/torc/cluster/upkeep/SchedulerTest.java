@@ -40,7 +40,7 @@ class SchedulerTest {
   void betweenRequestsItRestsAfterEachSlice() {
     left.put(EXPIRY, ENDLESS);
     serve(3 * MILLI, 20_000);
-    assertThat(share(EXPIRY)).isCloseTo(1.0 / Scheduler.PARTS_BETWEEN_REQUESTS, within(0.02));
+    assertThat(share(EXPIRY)).isCloseTo(0.5, within(0.02));
   }
 
   @ParameterizedTest

@@ -142,8 +142,9 @@ public final class ExpiryIndex {
         continue;
       }
       // Without the bound, RocksDB would pass all deleted entries of the following buckets.
+      // The blocks enter the cache, because the next slice begins in the same ones.
       try (var end = new Slice(new byte[] {(byte) (bucket + 1)});
-          var options = new ReadOptions().setFillCache(false).setIterateUpperBound(end);
+          var options = new ReadOptions().setIterateUpperBound(end);
           var entries = tables.iterate(Table.EXPIRY, options)) {
         entries.seek(reached[bucket] == null ? entry(bucket, emptyBefore[bucket], NOTHING) : reached[bucket]);
         var entry = entries.isValid() ? entries.key() : null;

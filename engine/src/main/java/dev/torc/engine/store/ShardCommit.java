@@ -79,7 +79,7 @@ final class ShardCommit {
         tables.delete(batch, Table.EXPIRY, due.entry());
       }
       elements.write(tables, batch, values.records, stamp);
-      putRecords(tables, values.records.all());
+      putRecords(tables, values.records.all(), !done.isEmpty());
       hints.write(tables, batch, values);
       expiry.writePlanned(tables, batch);
       actors.write(tables, batch, database.incarnation().era());
@@ -127,10 +127,12 @@ final class ShardCommit {
   }
 
   /**
-   * On a full disk a write must free the space of the record before it.
+   * On a full disk a write must free the space of the record before it. The journal saves nothing for a sweep, whose
+   * tombstones are not overwritten.
    */
-  private void putRecords(Tables tables, List<Entry<Key, StoredRecord>> all) throws RocksDBException {
-    boolean mayWait = all.size() >= LEAST_IN_JOURNAL && database.ring().topology().isPresent()
+  private void putRecords(Tables tables, List<Entry<Key, StoredRecord>> all, boolean isSweep)
+      throws RocksDBException {
+    boolean mayWait = !isSweep && all.size() >= LEAST_IN_JOURNAL && database.ring().topology().isPresent()
         && database.refusal() == null;
     for (var record : inTableOrder(all)) {
       if (record.isChanged()) {
