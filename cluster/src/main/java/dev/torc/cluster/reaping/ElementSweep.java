@@ -24,8 +24,8 @@ import java.util.TreeSet;
  *
  * <p>
  * Each node does this for its own store, one page of elements after the other. Every replica makes the same tombstones,
- * because they keep the dots. While a page has deleted elements, the next one follows with the next tick.
- * Otherwise the task reads one page a second.
+ * because they keep the dots. While a page has deleted elements, the next one follows with the next tick. Otherwise the
+ * task reads one page a second.
  *
  * <p>
  * After the last page it rests for longer. A busy queue leaves few elements, but the store must pass all those that it

@@ -13,8 +13,8 @@ import java.util.function.ToIntFunction;
  * One pass over the deletions, slot by slot and page by page.
  *
  * <p>
- * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. A few
- * pages are in flight. A pass that has taken most of the interval may fall behind the writers, so it lists large pages.
+ * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. A few pages
+ * are in flight. A pass that has taken most of the interval may fall behind the writers, so it lists large pages.
  */
 final class Pass {
   /** A large page has the keys of so many usual ones. */

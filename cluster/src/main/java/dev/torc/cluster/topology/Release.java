@@ -63,7 +63,8 @@ final class Release {
   private long epoch;
 
   /** @param onProgress called when the open requests are answered */
-  Release(int slot, int replicas, Trees trees, ToIntFunction<Key> replicasOf, ByteRate rate, Consumer<TaskContext> onProgress) {
+  Release(int slot, int replicas, Trees trees, ToIntFunction<Key> replicasOf, ByteRate rate,
+      Consumer<TaskContext> onProgress) {
     this.slot = slot;
     this.replicas = replicas;
     this.trees = trees;

@@ -12,7 +12,8 @@ import java.util.function.Predicate;
  *
  * <ul>
  * <li>On an idle shard, slices follow each other without a pause.
- * <li>Between requests, the shard rests as long as each slice took. The work also loads event loops, compactions and the disk.
+ * <li>Between requests, the shard rests as long as each slice took. The work also loads event loops, compactions and
+ * the disk.
  * <li>Waiting requests go first, but background work keeps a quarter of the time.
  * <li>Writes earn further slices for the work that they cause. So it keeps up with any rate of writes.
  * </ul>

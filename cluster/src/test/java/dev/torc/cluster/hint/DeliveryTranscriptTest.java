@@ -142,7 +142,8 @@ class DeliveryTranscriptTest {
     node.pass(Transfer.TIMEOUT_MILLIS + 400);
     assertThat(node.sent()).isEmpty();
     node.pass(200);
-    assertThat(node.sent()).isEqualTo(merges(owner, RequestWindow.FIRST, RequestWindow.FIRST + RequestWindow.FIRST / 2));
+    assertThat(node.sent())
+        .isEqualTo(merges(owner, RequestWindow.FIRST, RequestWindow.FIRST + RequestWindow.FIRST / 2));
   }
 
   @Test

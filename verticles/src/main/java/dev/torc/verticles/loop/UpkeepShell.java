@@ -60,9 +60,7 @@ public final class UpkeepShell {
     ticks.onTick(turn.clock().now().steadyMillis());
   }
 
-  private boolean isBusy() {
-    return upkeep.isBusy(turn.clock().now());
-  }
+  private boolean isBusy() { return upkeep.isBusy(turn.clock().now()); }
 
   private void tick() {
     upkeep.onFormat(coordinator.format());

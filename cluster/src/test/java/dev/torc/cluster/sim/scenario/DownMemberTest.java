@@ -145,7 +145,9 @@ class DownMemberTest {
 
   private void deleteAFarWriteWhileOneHolderIsDown() {
     isolateTheFarNodes();
+    cluster.links().look(1);
     pass(1_000);
+    cluster.links().look(1);
     assertThat(write(far.getFirst(), KEY, false, Level.SLOPPY)).isInstanceOf(Outcome.Written.class);
     pass(100);
     cluster.node(far.getFirst()).stop(false);
