@@ -34,7 +34,7 @@ public record ExpiryTimes(boolean mayDelay) {
    * When the sweep must come back to the only value of a record. It is not after the present if there is no such value,
    * or if the value is due.
    *
-   * @param entryMillis the time of the entry that has led the sweep to the record
+   * @param entryMillis the time of its entry in the index
    */
   public long nextLookMillis(long entryMillis, StoredRecord record, long wallMillis) {
     long atMillis = onlyExpiry(record);
