@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.reaping.ExpiryTimes;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Outlines;
@@ -13,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -24,19 +27,12 @@ import org.rocksdb.WriteBatch;
  * <p>
  * For each bucket the shard holds in memory where the next sweep begins. So a sweep does not start without need, and
  * does not pass entries that it has deleted. This matters if a million keys expire at once.
- *
- * <p>
- * A rate limiter renews a collection with a short life again and again, often just after it has expired. That write
- * replaces the collection, so a batch that deletes it in between is wasted. While no client waits for the news, the
- * sweep therefore comes to such a collection after a delay.
  */
 public final class ExpiryIndex {
   private static final byte[] NOTHING = {};
   private static final int KEY_FROM = 1 + Long.BYTES;
   private static final int BUCKETS = EngineConfig.MAX_SHARDS;
 
-  /** Shorter than the time for which the other replicas leave an expired collection to the first one. */
-  private static final long DELAY_MILLIS = 2_000;
   /** The name of a field may have megabytes. A prefix of its entry leads to the same place, or a little before it. */
   private static final int MAX_REACHED_BYTES = 2_048;
 
@@ -47,7 +43,7 @@ public final class ExpiryIndex {
   private final byte[][] reached = new byte[BUCKETS][];
   private final List<Planned> planned = new ArrayList<>();
 
-  private long delayMillis;
+  private ExpiryTimes times = new ExpiryTimes(false);
 
   private record Planned(Key key, long atMillis) {}
 
@@ -60,7 +56,7 @@ public final class ExpiryIndex {
   public record Due(byte[] entry, Key key) {}
 
   public void allowDelay(boolean isAllowed) {
-    delayMillis = isAllowed ? DELAY_MILLIS : 0;
+    times = new ExpiryTimes(isAllowed);
   }
 
   public void forget() {
@@ -86,35 +82,14 @@ public final class ExpiryIndex {
     tables.put(batch, Table.EXPIRY, entry(bucket, atMillis, diskKey), NOTHING);
   }
 
-  /** When the only value of the record expires; {@link Content#NEVER} if it does not, or if there is no such value. */
-  private static long onlyExpiry(StoredRecord record) {
-    return record.siblings().size() != 1 || record.siblings().getFirst().content().isTombstone()
-        ? Content.NEVER
-        : record.siblings().getFirst().content().expiresAtMillis();
-  }
-
-  /**
-   * Whether a write needs no entry, because it only puts off an expiry that is still ahead, or in its delay. The sweep
-   * finds the key by the earlier entry, and plans to come back. A release of format 2 does not do that.
-   */
+  /** As {@link ExpiryTimes#isPutOff}. */
   public boolean isPutOff(StoredRecord before, StoredRecord now, StepContext context) {
-    long earlier = onlyExpiry(before);
-    return earlier != Content.NEVER && earlier <= onlyExpiry(now)
-        && earlier > context.now().wallMillis() - Math.min(delayOf(before), delayOf(now));
+    return times.isPutOff(before, now, context.now().wallMillis());
   }
 
-  /**
-   * When the sweep must come back to the only value of a record. It is not after the present if there is no such value,
-   * or if the value is due.
-   */
+  /** As {@link ExpiryTimes#nextLookMillis}. */
   public long nextLookMillis(Due due, StoredRecord record, long wallMillis) {
-    long atMillis = onlyExpiry(record);
-    boolean isRenewed = atMillis != Content.NEVER && atMillis != time(due.entry);
-    return isRenewed && atMillis < wallMillis + DELAY_MILLIS ? atMillis + delayOf(record) : atMillis;
-  }
-
-  private long delayOf(StoredRecord record) {
-    return delayMillis > 0 && record.collectionType().isPresent() ? delayMillis : 0;
+    return times.nextLookMillis(time(due.entry), record, wallMillis);
   }
 
   /** The next commit adds an entry for the key. */
@@ -162,29 +137,29 @@ public final class ExpiryIndex {
   public List<Due> takeDue(Tables tables, int limit, long wallMillis) throws RocksDBException {
     var due = new ArrayList<Due>();
     long bytes = 0;
-    try (var entries = tables.iterate(Table.EXPIRY)) {
-      for (int bucket = shard; bucket < BUCKETS && due.size() < limit; bucket += shards) {
-        if (emptyBefore[bucket] > wallMillis) {
-          continue;
-        }
+    for (int bucket = shard; bucket < BUCKETS && due.size() < limit; bucket += shards) {
+      if (emptyBefore[bucket] > wallMillis) {
+        continue;
+      }
+      // Without the bound, RocksDB would pass all deleted entries of the following buckets.
+      // The blocks enter the cache, because the next slice begins in the same ones.
+      try (var end = new Slice(new byte[] {(byte) (bucket + 1)});
+          var options = new ReadOptions().setIterateUpperBound(end);
+          var entries = tables.iterate(Table.EXPIRY, options)) {
         entries.seek(reached[bucket] == null ? entry(bucket, emptyBefore[bucket], NOTHING) : reached[bucket]);
         var entry = entries.isValid() ? entries.key() : null;
-        while (isIn(bucket, entry, wallMillis) && due.size() < limit && bytes < Outlines.PIECE_BYTES) {
+        while (entry != null && time(entry) <= wallMillis && due.size() < limit && bytes < Outlines.PIECE_BYTES) {
           bytes += entry.length;
           due.add(new Due(entry, DiskKey.parse(entry, KEY_FROM)));
           entries.next();
           entry = entries.isValid() ? entries.key() : null;
         }
-        boolean more = entry != null && entry[0] == bucket;
+        boolean more = entry != null;
         emptyBefore[bucket] = more ? time(entry) : Long.MAX_VALUE;
         reached[bucket] = more ? Arrays.copyOf(entry, Math.min(entry.length, MAX_REACHED_BYTES)) : null;
       }
     }
     return due;
-  }
-
-  private static boolean isIn(int bucket, byte[] entry, long wallMillis) {
-    return entry != null && entry[0] == bucket && time(entry) <= wallMillis;
   }
 
   private static long time(byte[] entry) {
