@@ -73,6 +73,7 @@ public final class StepQueues<B> {
       case StoreStep.OnKey onKey -> units + onKey.elements().size();
       case HintStep.OnKey any -> units;
       case ReapStep any -> units;
+      case SlotStep.Fill fill -> units + fill.merges().size();
       case SlotStep.OnSlot any -> units;
       default -> 0;
     };
