@@ -3,7 +3,7 @@
 const { spawn } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
-const { farHostOf, hasMachine, hostOf } = require('./network');
+const { farHostOf, hasMachine, machineFlags } = require('./network');
 const { background, output, sleep, until, work } = require('./processes');
 const { TORC, ask } = require('./servers');
 
@@ -17,15 +17,11 @@ function preload(name, mark, syncMs = 0) {
 }
 
 class Node {
-  /** If its port has a machine, the other nodes reach it through the network. */
   constructor(index, ports, flags, syncMs = 0) {
-    Object.assign(this, { name: `n${index + 1}`, mark: index + 1, port: ports[index], ports, flags });
+    Object.assign(this, { name: `n${index + 1}`, mark: index + 1, port: ports[index], ports });
     this.peerPort = this.port + PEER_ABOVE;
     this.variables = preload(this.name, this.mark, syncMs);
-    if (hasMachine(this.port)) {
-      this.flags = [...flags, '--set', `bind=${hostOf(this.port)}`, '--set', `peer.source=${hostOf(this.port)}`,
-        '--set', `announce.host=${farHostOf(this.port)}`];
-    }
+    this.flags = [...flags, ...machineFlags(this.port)];
   }
 
   /** A session of its own gives each node an equal share of the cores, also beside one that compiles. */

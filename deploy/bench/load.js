@@ -5,6 +5,7 @@ const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
 const readline = require('node:readline');
+const { hostOf } = require('./network');
 const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep, until, work } = require('./processes');
 
 const BATCH = 100;
@@ -20,12 +21,43 @@ const CRC16 = Uint16Array.from({ length: 256 },
 /** The names are those of redis-benchmark. */
 const key = (prefix, number) => `${prefix}:${String(number).padStart(12, '0')}`;
 
+const encode = words => `*${words.length}\r\n${words.map(word => `$${`${word}`.length}\r\n${word}\r\n`).join('')}`;
+
+/** Sends a pipeline on a new connection, and returns the replies as texts and arrays. It starts no process. */
+async function call(port, ...commands) {
+  const socket = net.connect({ port, host: hostOf(port), noDelay: true }).setEncoding('latin1');
+  const chunks = socket[Symbol.asyncIterator]();
+  let input = '';
+  const line = async (minLength = 0) => {
+    while (!input.includes('\r\n', minLength)) {
+      const { value, done } = await chunks.next();
+      if (done) {
+        throw new Failure(`the server on port ${port} has closed a connection`);
+      }
+      input += value;
+    }
+    const text = input.slice(0, input.indexOf('\r\n', minLength));
+    input = input.slice(text.length + 2);
+    return text;
+  };
+  const replies = async count => {
+    const all = [];
+    while (all.length < count) {
+      const head = await line();
+      const rest = head.slice(1);
+      all.push(head[0] === '*' ? await replies(+rest) : head[0] === '$' && rest >= 0 ? await line(+rest) : rest);
+    }
+    return all;
+  };
+  socket.write(commands.map(encode).join(''));
+  return replies(commands.length).finally(() => socket.destroy());
+}
+
 /** Returns a function that sends a pipeline and returns its errors. Each reply must have one line. */
 async function connect(port) {
   const socket = net.connect({ port, host: '127.0.0.1', noDelay: true });
   await once(socket, 'connect');
   const lines = readline.createInterface({ input: socket, crlfDelay: Infinity })[Symbol.asyncIterator]();
-  const encode = words => `*${words.length}\r\n${words.map(word => `$${`${word}`.length}\r\n${word}\r\n`).join('')}`;
   return Object.assign(async commands => {
     socket.write(commands.map(encode).join(''));
     const errors = [];
@@ -198,5 +230,6 @@ async function compile(source, artifacts, ...libraries) {
 }
 
 module.exports = {
-  compile, connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu, workload,
+  call, compile, connect, encode, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad,
+  withCpu, workload,
 };

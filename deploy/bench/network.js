@@ -18,6 +18,10 @@ const hostOf = port => `127.0.0.${machines.get(port) ?? 1}`;
 /** The address at which it is reached from other machines. */
 const farHostOf = port => machines.has(port) ? `127.0.1.${machines.get(port)}` : hostOf(port);
 const hasMachine = port => machines.has(port);
+/** With these arguments, the other nodes reach a node through the network, if its port has a machine. */
+const machineFlags = port => (hasMachine(port)
+  ? [`bind=${hostOf(port)}`, `peer.source=${hostOf(port)}`, `announce.host=${farHostOf(port)}`]
+  : []).flatMap(setting => ['--set', setting]);
 
 /** Only after enterNamespace. At first no packet has a delay. */
 async function startNetwork() {
@@ -45,10 +49,10 @@ function setRoundTrips(roundTrip) {
     const millis = from === to ? 0 : roundTrip(port, other);
     delays[from * MACHINES + to] = millis === Infinity ? -1 : Math.round(millis * 500);
   }));
-  fs.writeFileSync(work('delays'), delays, { flag: 'r+' });
+  fs.writeFileSync(work('delays'), delays, { flag: fs.constants.O_WRONLY | fs.constants.O_CREAT });
 }
 
 /** The round trip between two of the places 0, 1 and 2, from a text such as 20/70/80 for A-B, A-C and B-C. */
 const triangle = text => (place, other) => place === other ? 0 : Number(text.split('/')[place + other - 1]);
 
-module.exports = { farHostOf, giveMachines, hasMachine, hostOf, setRoundTrips, startNetwork, triangle };
+module.exports = { farHostOf, giveMachines, hasMachine, hostOf, machineFlags, setRoundTrips, startNetwork, triangle };

@@ -105,6 +105,16 @@ async function until(what, check, { everySeconds = 0.2, limitSeconds = 300 } = {
   }
 }
 
+/** If this part of a run fails, the run goes on, and ends with status 1. */
+async function attempt(part) {
+  try {
+    await part();
+  } catch (error) {
+    console.log(`FAILED: ${error instanceof Failure ? error.message : error.stack}`);
+    process.exitCode = 1;
+  }
+}
+
 process.on('exit', () => {
   children.forEach(child => child.kill('SIGKILL'));
   if (directory) {
@@ -116,6 +126,6 @@ process.on('exit', () => {
 ['SIGHUP', 'SIGINT', 'SIGTERM'].forEach(name => process.on(name, () => process.exit(128 + os.constants.signals[name])));
 
 module.exports = {
-  CHECKOUT, CORES, Failure, awaitCalm, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids, nowSeconds,
-  output, sleep, sum, until, work,
+  CHECKOUT, CORES, Failure, attempt, awaitCalm, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids,
+  nowSeconds, output, sleep, sum, until, work,
 };

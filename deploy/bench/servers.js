@@ -51,6 +51,16 @@ async function printHeading(options) {
   console.log(`${await output([TORC, '--version'])}, Redis ${redis}, ${CORES.length} cores\n${options.summary}`);
 }
 
+/** The deploy/torc of a server's checkout. */
+function scriptOf(name, { former }) {
+  if (!name.startsWith('former')) {
+    return TORC;
+  } else if (!former || !fs.existsSync(path.resolve(former, 'deploy/torc'))) {
+    throw new Failure(`--former = ${former || '(none)'} is not allowed; allowed: a checkout of Torc`, 2);
+  }
+  return path.resolve(former, 'deploy/torc');
+}
+
 /** Nodes as `torc up` of a checkout starts them. So each release chooses their memory as it does for a user. */
 class LocalCluster {
   constructor(name, ports, script, flags) {
@@ -123,8 +133,7 @@ async function start(name, options, { torc = [], redis = () => [], kvrocks = [] 
     case 'etcd':
       return startEtcd(options);
     default:
-      return new LocalCluster(name, await freePorts(options, Number(name.at(-1))),
-        name.startsWith('former') ? path.resolve(options.former, 'deploy/torc') : TORC,
+      return new LocalCluster(name, await freePorts(options, Number(name.at(-1))), scriptOf(name, options),
         [...torc, ...words(options.torcArgs)]).up();
   }
 }
@@ -132,10 +141,7 @@ async function start(name, options, { torc = [], redis = () => [], kvrocks = [] 
 /** Prints the heading and starts the servers of --servers. A default server is left out if its program is missing. */
 async function startAll(options, flags) {
   const names = [...new Set(options.servers)];
-  if (names.some(name => name.startsWith('former'))
-    && !(options.former && fs.existsSync(path.resolve(options.former, 'deploy/torc')))) {
-    throw new Failure(`--former = ${options.former || '(none)'} is not allowed; allowed: a checkout of Torc`, 2);
-  }
+  names.forEach(name => scriptOf(name, options));
   const missing = names.filter(name => PROGRAMS[name] && !isInstalled(PROGRAMS[name]));
   for (const name of missing) {
     const problem = `there is no program ${PROGRAMS[name]}; install it, or set ${name.toUpperCase()} to its path`;
@@ -152,58 +158,7 @@ async function startAll(options, flags) {
   return servers;
 }
 
-/** The beginnings of command lines for the nodes that start under load, and for all other processes. */
-function pinning({ newCore }) {
-  if (newCore === 'all' || CORES.length === 1) {
-    return { onNew: [], onRest: [] };
-  }
-  const core = newCore === 'last' ? CORES.at(-1) : Number(newCore);
-  return { onNew: ['taskset', '-c', core], onRest: ['taskset', '-c', CORES.filter(each => each !== core).join()] };
-}
-
-/**
- * Nodes that start one by one, as if each had its own machine. A new Java process takes all cores that it can get, so
- * such a node has its own core. The nodes stay in the session of the benchmark, unlike those of `torc up`. Linux shares
- * the cores equally between sessions, so the compiler of one node would delay the requests of another.
- */
-class PinnedCluster {
-  nodes = [];
-
-  /** Starts three nodes. Two more have ports. `isThirdNew` gives the third node the core of the new nodes. */
-  static async found(name, options, flags, isThirdNew = false) {
-    const cluster = Object.assign(new PinnedCluster(), { name, ...pinning(options) },
-      { allPorts: await freePorts(options, 5), flags: [...flags, ...words(options.torcArgs)] });
-    cluster.ports = cluster.allPorts.slice(0, 3);
-    [false, false, isThirdNew].forEach((isNew, index) => cluster.startFounder(index, isNew));
-    for (const port of cluster.ports) {
-      await until(`${name} serves`, async () => (await ask(port, 'INFO', 'torc')).match(/state=up/g)?.length === 3);
-    }
-    return cluster;
-  }
-
-  startFounder(index, isNew) {
-    this.start(index, ['server', '--seeds', this.ports.map(port => `127.0.0.1:${port}`).join(), '--expect', 3], isNew);
-  }
-
-  start(index, command, isNew) {
-    const name = `n${index + 1}`;
-    this.nodes[index] = background(`${this.name}-${name}`, [...isNew ? this.onNew : this.onRest, 'env',
-      '-u', 'TORC_PEER_PORT', '-u', 'TORC_HTTP_PORT', 'TORC_SKIP_BUILD=1',
-      `TORC_ENGINE_BLOCK_CACHE=${process.env.TORC_ENGINE_BLOCK_CACHE ?? '256MiB'}`, TORC, ...command,
-      '--name', name, '--port', this.allPorts[index], '--data', work(`${this.name}-${name}`), ...this.flags]);
-  }
-
-  async kill(index) {
-    Object.assign(this.nodes[index], { mayEnd: true }).kill('SIGKILL');
-    await this.nodes[index].ended;
-  }
-
-  removeDisk(index) {
-    fs.rmSync(work(`${this.name}-n${index + 1}`), { recursive: true });
-  }
-}
-
 module.exports = {
-  PATIENT, PROGRAMS, PinnedCluster, SERVERS, TLS_ABOVE, TORC, ask, freePorts, isHealthy, metric, printHeading, start,
-  startAll,
+  PATIENT, PROGRAMS, SERVERS, TLS_ABOVE, TORC, ask, freePorts, isHealthy, metric, printHeading, scriptOf, start, startAll,
+  words,
 };

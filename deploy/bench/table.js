@@ -30,6 +30,13 @@ class Table {
     return this;
   }
 
+  /** Also prints the row at once, so that a later failure of a long run does not lose it. */
+  report(labels, figures) {
+    const cells = Object.entries(figures).map(([column, value]) => `${column} = ${format(column, value)}`);
+    console.error(`${Object.values(labels).join(', ')}: ${cells.join('; ')}`);
+    return this.add(labels, figures);
+  }
+
   /** NaN if there is no such figure. */
   figure(labels, column) {
     if (this.#derived.has(column)) {
@@ -64,7 +71,7 @@ class Table {
   /** Prints Markdown. Columns without figures are left out. */
   print(write = console.log) {
     const rows = [...this.#rows.values()].map(row => row.labels);
-    const labels = Object.keys(rows[0]).map(name => [name, ...rows.map(row => String(row[name]))]);
+    const labels = Object.keys(rows[0] ?? { 'no figures': '' }).map(name => [name, ...rows.map(row => String(row[name]))]);
     const figures = this.#columns.map(id => [id, id.split('\n')[0]])
       .map(([id, title]) => [title, ...rows.map(row => format(title, this.figure(row, id)))])
       .filter(cells => cells.slice(1).some(Boolean));
