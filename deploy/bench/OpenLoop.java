@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
@@ -25,8 +26,8 @@ import java.util.stream.LongStream;
  *
  * <p>
  * The arguments are the ports with commas, the number of keys, the bytes of a value, and a file for the latency of each
- * request. Each line of the input begins a phase, and has its requests a second and its name. At the end of the input,
- * the program prints a line for each phase and command.
+ * request. Each line of the input begins a phase, and has its requests a second and its name. When a phase has ended
+ * and has all its replies, the program prints a line for each command.
  */
 public class OpenLoop {
   private static final int CONNECTIONS = 12;
@@ -37,6 +38,8 @@ public class OpenLoop {
   private final PrintWriter samples;
   /** Null at the end of the input. */
   private volatile Phase phase;
+  /** The phase of the latest request; null after the last one. */
+  private volatile Phase sending;
 
   private record Phase(String name, long everyNanos, long beginNanos, Replies gets, Replies sets) {}
 
@@ -100,7 +103,8 @@ public class OpenLoop {
         }
         if (next == '\n' && --lines == 0) {
           bytes = 0;
-          note(open.remove(), now);
+          note(open.element(), now);
+          open.remove();
         }
       }
     }
@@ -134,23 +138,37 @@ public class OpenLoop {
   private void run(int keys, int bytes) throws Exception {
     var input = new BufferedReader(new InputStreamReader(System.in, US_ASCII));
     System.out.println("ready");
-    var phases = new ArrayList<>(List.of(phase = parse(input.readLine())));
+    sending = phase = parse(input.readLine());
     var sender = start(() -> send(keys, bytes));
     var receiver = start(() -> receive(sender));
-    for (var line = input.readLine(); line != null; line = input.readLine()) {
-      phases.add(phase = parse(line));
+    try (var printer = Executors.newSingleThreadExecutor()) {
+      while (phase != null) {
+        var ended = phase;
+        var line = input.readLine();
+        phase = line == null ? null : parse(line);
+        double seconds = (System.nanoTime() - ended.beginNanos()) / 1e9;
+        printer.execute(() -> print(ended, seconds));
+      }
     }
-    phase = null;
-    long endNanos = System.nanoTime();
     receiver.join();
-    for (int i = 0; i < phases.size(); i++) {
-      long nanos = (i + 1 < phases.size() ? phases.get(i + 1).beginNanos() : endNanos) - phases.get(i).beginNanos();
-      phases.get(i).gets().print(nanos / 1e9);
-      phases.get(i).sets().print(nanos / 1e9);
-    }
     if (samples != null) {
       samples.close();
     }
+  }
+
+  private void print(Phase ended, double seconds) {
+    while (isOpen(ended)) {
+      LockSupport.parkNanos(10_000_000);
+    }
+    ended.gets().print(seconds);
+    ended.sets().print(seconds);
+  }
+
+  /** The earlier phases have all their replies. So an open request of this one is the first of its connection. */
+  private boolean isOpen(Phase ended) {
+    return sending instanceof Phase latest && latest.beginNanos() <= ended.beginNanos()
+        || connections.stream().anyMatch(connection -> connection.open.peek() instanceof Request first
+            && (first.replies() == ended.gets() || first.replies() == ended.sets()));
   }
 
   private static Phase parse(String line) {
@@ -180,7 +198,7 @@ public class OpenLoop {
     var out = ByteBuffer.allocateDirect(bytes + 100);
     long dueNanos = System.nanoTime();
     long number = 0;
-    for (var now = phase; now != null; now = phase, number++) {
+    for (var now = sending; now != null; sending = now = phase, number++) {
       var connection = connections.get((int) (number % CONNECTIONS));
       // GETs and SETs alternate, in time and on each connection. The names of the keys are those of redis-benchmark.
       boolean isSet = (number / CONNECTIONS + number) % 2 == 0;

@@ -4,20 +4,11 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { call } = require('./load');
 const { farHostOf, machineFlags } = require('./network');
-const { CORES, background, cpuMicros, memoryMib, nowSeconds, output, until, work } = require('./processes');
+const { background, cpuMicros, memoryMib, nowSeconds, output, until, work } = require('./processes');
 const { TORC, metric, words } = require('./servers');
 
 const LONG = { everySeconds: 0.1, limitSeconds: 86_400 };
 const FOUNDERS = [0, 1, 2];
-
-/** The beginnings of command lines for the nodes that start under load, and for all other processes. */
-function pinning({ newCore = 'all' }) {
-  if (newCore === 'all' || CORES.length === 1) {
-    return { onNew: [], onRest: [] };
-  }
-  const core = newCore === 'last' ? CORES.at(-1) : Number(newCore);
-  return { onNew: ['taskset', '-c', core], onRest: ['taskset', '-c', CORES.filter(each => each !== core).join()] };
-}
 
 /**
  * Three founders, and further nodes by their index in `allPorts`. The nodes stay in the session of the benchmark, unlike
@@ -29,7 +20,7 @@ class Cluster {
   #endedCpuMicros = 0;
 
   constructor(allPorts, options, { name = 'torc3', script = TORC, memory = '2GiB', flags = [], directory } = {}) {
-    Object.assign(this, pinning(options), {
+    Object.assign(this, {
       name, script, allPorts, ports: allPorts.slice(0, FOUNDERS.length), directory: directory ?? work(name),
       flags: ['--set', `memory=${memory}`, ...flags, ...words(options.torcArgs)],
     });
@@ -60,8 +51,9 @@ class Cluster {
     this.pids.forEach(pid => fs.writeFileSync(`/proc/${pid}/clear_refs`, '5'));
   }
 
+  /** Starts the founders that do not run. */
   async up() {
-    FOUNDERS.forEach(index => this.start(index, undefined, this.onRest));
+    FOUNDERS.filter(index => !this.#nodes.has(index)).forEach(index => this.start(index));
     for (const index of FOUNDERS) {
       await this.untilInfo(index, /(state=up.*){3}/s);
       await this.untilInfo(index, /catching_up:no/);
@@ -69,9 +61,9 @@ class Cluster {
     return this;
   }
 
-  start(index, command = ['server', '--seeds', FOUNDERS.map(this.address).join(), '--expect', 3], cores = this.onNew) {
+  start(index, command = ['server', '--seeds', FOUNDERS.map(this.address).join(), '--expect', 3]) {
     const [name, port] = [`n${index + 1}`, this.allPorts[index]];
-    this.#nodes.set(index, background(`${this.name}-${name}`, [...cores, 'env', '-u', 'TORC_PEER_PORT',
+    this.#nodes.set(index, background(`${this.name}-${name}`, ['env', '-u', 'TORC_PEER_PORT',
       '-u', 'TORC_HTTP_PORT', 'TORC_SKIP_BUILD=1', this.script, ...command, '--name', name, '--port', port,
       '--data', this.disk(index), ...machineFlags(port), ...this.flags]));
   }

@@ -5,7 +5,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { connect, fill, fullSpeed, key, load, settle, steadyLoad } = require('./load');
 const { Failure, cpuMicros, memoryMib, nowSeconds, output, sleep, sum, until, work } = require('./processes');
-const { PATIENT, metric, printHeading, start, startAll } = require('./servers');
+const { PATIENT, REAPED, metric, printHeading, start, startAll } = require('./servers');
 const { Table } = require('./table');
 
 const MIB = 2 ** 20;
@@ -92,7 +92,6 @@ async function largeValues(options) {
 
 /** The shortest times that the settings allow together. A tombstone can go about half a minute after its write. */
 const SHORT_GRACE = settings('request.max-timeout=5s', 'clock.max-skew=1s', 'reaping.grace=17s', 'reaping.interval=2s');
-const REAPED = 'torc_coordination_events_total{event="reaped"}';
 /** The commands that leave one tombstone. */
 const DELETIONS = {
   cache: i => [['SET', key('cached', i), 'x'.repeat(100), 'EX', 2]],

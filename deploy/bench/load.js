@@ -167,36 +167,49 @@ const jdk = program => output(['bash', '-c', 'set -e; jar=none options=$0/jvm.op
 
 /**
  * Starts GETs and SETs of existing keys. `phase(rate, name)` begins a phase; one without a name is not reported.
- * `end()` returns the figures of each phase and command.
+ * Its promise has the figures by command, once the phase has ended. `end()` returns those of all phases.
  */
-async function steadyLoad(ports, { keys, bytes, samples }, pinning = []) {
+async function steadyLoad(ports, { keys, bytes, samples }) {
   let child;
   // These options give quick compilation and short pauses, so that the generator adds little to the latency.
   const java = [await jdk('java'), '-Xmx512m', '-Xmn16m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-  const report = output([...pinning, ...java, path.join(__dirname, 'OpenLoop.java'), ports.join(), keys, bytes,
+  const report = output([...java, path.join(__dirname, 'OpenLoop.java'), ports.join(), keys, bytes,
     samples ?? ''], { started: started => child = started });
   await Promise.race([once(child.stdout, 'data'), report]);
   // The race handles an error of the generator. A later error must end the run at once.
   report.catch(error => {
     throw error;
   });
+  const [results, awaited] = [[], []];
+  readline.createInterface({ input: child.stdout }).on('line', line => {
+    if (line && results.push(parsePhase(line)) % 2 === 0) {
+      awaited.shift()(Object.fromEntries(results.slice(-2).map(({ command, figures }) => [command, figures])));
+    }
+  });
   return {
-    phase: (rate, name = '') => child.stdin.write(`${rate} ${name}\n`),
+    phase: (rate, name = '') => {
+      child.stdin.write(`${rate} ${name}\n`);
+      return new Promise(resolve => awaited.push(resolve));
+    },
     end: async () => {
       child.stdin.end();
-      const phases = (await report).split('\n').slice(1).map(line => line.split('\t'));
-      return phases.map(([name, command, seconds, requests, errors, p50, p99, p999, max, firstError]) => {
-        if (errors > 0) {
-          console.error(`${errors} ${command}s failed in the phase "${name}", the first with ${firstError}`);
-          process.exitCode = 1;
-        }
-        return {
-          name, command, figures: {
-            s: +seconds, requests: +requests, errors: +errors, 'p50 ms': +p50, 'p99 ms': +p99, 'p99.9 ms': +p999,
-            'max ms': +max,
-          },
-        };
-      }).filter(phase => phase.name);
+      await report;
+      return results.filter(phase => phase.name);
+    },
+  };
+}
+
+/** A line of OpenLoop.java. */
+function parsePhase(line) {
+  const [name, command, seconds, requests, errors, p50, p99, p999, max, firstError] = line.split('\t');
+  if (errors > 0) {
+    console.error(`${errors} ${command}s failed in the phase "${name}", the first with ${firstError}`);
+    process.exitCode = 1;
+  }
+  return {
+    name, command, figures: {
+      s: +seconds, requests: +requests, errors: +errors, 'p50 ms': +p50, 'p99 ms': +p99, 'p99.9 ms': +p999,
+      'max ms': +max,
     },
   };
 }

@@ -8,7 +8,7 @@ const { setTimeout: sleepMillis } = require('node:timers/promises');
 
 const CHECKOUT = path.resolve(__dirname, '../..');
 const MICROS_OF_A_TICK = 10_000;
-const status = (pid, field) => fs.readFileSync(`/proc/${pid}/status`, 'latin1').match(`${field}:\\s*(\\S+)`)[1];
+const status = (pid, field) => fs.readFileSync(`/proc/${pid}/status`, 'latin1').match(`${field}:\\s*(\\S+)`)?.[1];
 /** The numbers of the cores that this process may use. */
 const CORES = status('self', 'Cpus_allowed_list').split(',').map(range => range.split('-').map(Number))
   .flatMap(([first, last = first]) => Array.from({ length: last - first + 1 }, (_, i) => first + i));

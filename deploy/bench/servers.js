@@ -17,6 +17,7 @@ const HTTP_ABOVE = 1000;
 const TLS_ABOVE = 4000;
 /** A machine under full load may delay a request for longer than the default allows. */
 const PATIENT = ['--set', 'request.timeout=30000'];
+const REAPED = 'torc_coordination_events_total{event="reaped"}';
 const words = text => text?.split(/\s+/).filter(Boolean) ?? [];
 let usedPorts = 0;
 
@@ -159,6 +160,6 @@ async function startAll(options, flags) {
 }
 
 module.exports = {
-  PATIENT, PROGRAMS, SERVERS, TLS_ABOVE, TORC, ask, freePorts, isHealthy, metric, printHeading, scriptOf, start, startAll,
-  words,
+  PATIENT, PROGRAMS, REAPED, SERVERS, TLS_ABOVE, TORC, ask, freePorts, isHealthy, metric, printHeading, scriptOf,
+  start, startAll, words,
 };
