@@ -40,7 +40,8 @@ function shardMeter({ pids }) {
       return false;
     }
   };
-  const shards = pids.flatMap(pid => fs.readdirSync(`/proc/${pid}/task`).map(id => `${pid}/task/${id}`)).filter(isShard);
+  const shards = pids.flatMap(pid => fs.readdirSync(`/proc/${pid}/task`).map(id => `${pid}/task/${id}`))
+    .filter(isShard);
   return async () => {
     const before = cpuMicros(shards);
     await sleep(1);
@@ -52,7 +53,8 @@ function shardMeter({ pids }) {
 async function sweep({ cluster, probe, counts }) {
   const shardCores = shardMeter(cluster);
   const calmCores = 1.5 * await shardCores() + 0.02;
-  const untilCalm = () => until('the shards are calm', async () => await shardCores() <= calmCores, { everySeconds: 0 });
+  const untilCalm = () => until('the shards are calm', async () => await shardCores() <= calmCores,
+    { everySeconds: 0 });
   await load({ ...cluster, ports: cluster.ports.slice(0, 1) }, Math.ceil(counts.elements / FIELDS_IN_A_WRITE), i =>
     ['HSET', 'large', ...Array.from({ length: FIELDS_IN_A_WRITE }, (_, field) => [`${i}:${field}`, 'value']).flat()]);
   await untilCalm();
@@ -150,8 +152,9 @@ const PHASES = {
 
 async function run(options) {
   await printHeading(options);
-  const counts = Object.fromEntries(Object.entries(COUNTS).map(([name, all]) => [name, Math.ceil(all * options.size / 100)]));
-  const cluster = await new Cluster(await freePorts(options, 4), options, { flags: FLAGS }).up();
+  const counts = Object.fromEntries(
+    Object.entries(COUNTS).map(([name, all]) => [name, Math.ceil(all * options.size / 100)]));
+  const cluster = await new Cluster(await freePorts(options, 4), options, { flags: FLAGS, polling: SELDOM }).up();
   const warmAt = nowSeconds() + options.warmSeconds;
   // With these keys, Java compiles the code of expiry and reaping.
   await load(cluster, counts.warming, i => ['SET', key('warming', i), VALUE, 'EX', 1]);

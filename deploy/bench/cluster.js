@@ -11,17 +11,18 @@ const LONG = { everySeconds: 0.1, limitSeconds: 86_400 };
 const FOUNDERS = [0, 1, 2];
 
 /**
- * Three founders, and further nodes by their index in `allPorts`. The nodes stay in the session of the benchmark, unlike
- * those of `torc up`. Linux shares the cores equally between sessions, so the compiler of one node would delay the
- * requests of another.
+ * Three founders, and further nodes by their index in `allPorts`. The nodes stay in the session of the benchmark,
+ * unlike those of `torc up`. Linux shares the cores equally between sessions, so the compiler of one node would delay
+ * the requests of another.
  */
 class Cluster {
   #nodes = new Map();
   #endedCpuMicros = 0;
 
-  constructor(allPorts, options, { name = 'torc3', script = TORC, memory = '2GiB', flags = [], directory } = {}) {
+  constructor(allPorts, options,
+    { name = 'torc3', script = TORC, memory = '2GiB', flags = [], directory, polling = LONG } = {}) {
     Object.assign(this, {
-      name, script, allPorts, ports: allPorts.slice(0, FOUNDERS.length), directory: directory ?? work(name),
+      name, script, polling, allPorts, ports: allPorts.slice(0, FOUNDERS.length), directory: directory ?? work(name),
       flags: ['--set', `memory=${memory}`, ...flags, ...words(options.torcArgs)],
     });
   }
@@ -103,13 +104,14 @@ class Cluster {
   }
 
   /** Each of these waits returns the time of its end. */
-  async #until(what, check, limits = LONG) {
+  async #until(what, check, limits = this.polling) {
     await until(what, check, limits);
     return nowSeconds();
   }
 
   untilInfo(index, pattern) {
-    return this.#until(`n${index + 1} says ${pattern}`, async () => pattern.test(await this.ask(index, 'INFO', 'torc')));
+    return this.#until(`n${index + 1} says ${pattern}`,
+      async () => pattern.test(await this.ask(index, 'INFO', 'torc')));
   }
 
   untilStarted(index) {
@@ -118,16 +120,17 @@ class Cluster {
 
   untilTopology(pattern) {
     return this.#until(`the topology matches ${pattern}`, async () => pattern.test(await this.ask(0, 'KV.TOPOLOGY')),
-      { ...LONG, everySeconds: 0.25 });
+      { ...LONG, everySeconds: Math.max(0.25, this.polling.everySeconds) });
   }
 
   untilMoved() {
     return this.untilTopology(new RegExp(`, ${this.#nodes.size} members.*all slots are where`, 's'));
   }
 
-  /** A node that has not yet found its cluster has nothing to catch up with. */
+  /** A node that has just started does not know yet what it lacks. */
   async untilCaughtUp(index) {
     await this.untilInfo(index, /(state=up.*){2}/s);
+    await this.untilInfo(index, /catching_up:\d|fitness:(?!.*just started)/);
     return this.untilInfo(index, /catching_up:no/);
   }
 

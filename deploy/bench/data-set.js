@@ -112,7 +112,8 @@ class DataSet {
   /** Imports that file, and returns the seconds. */
   async importInto({ script = TORC, ports: [port] }) {
     const begin = nowSeconds();
-    await output([script, 'import', work('dump.rdb'), '--port', port, '--state', `${fs.mkdtempSync(work('import'))}/state`]);
+    await output([script, 'import', work('dump.rdb'), '--port', port,
+      '--state', `${fs.mkdtempSync(work('import'))}/state`]);
     return nowSeconds() - begin;
   }
 

@@ -5,7 +5,7 @@ const path = require('node:path');
 const { Cluster, FOUNDERS } = require('./cluster');
 const { DataSet } = require('./data-set');
 const { Probe } = require('./probe');
-const { Failure, attempt, memoryMib, nowSeconds, output, sleep, work } = require('./processes');
+const { Failure, attempt, memoryMib, nowSeconds, output, sleep, sum, work } = require('./processes');
 const { PATIENT, TORC, freePorts, printHeading } = require('./servers');
 const { Table } = require('./table');
 
@@ -37,8 +37,9 @@ class LargeCluster {
 
   #weigh() {
     const files = path.join(this.cluster.disk(0), 'rocksdb');
-    this.gigabytes = fs.readdirSync(files).filter(name => /\.(sst|blob|log)$/.test(name))
-      .reduce((all, name) => all + (fs.statSync(path.join(files, name), { throwIfNoEntry: false })?.size ?? 0), 0) / 1e9;
+    const sizes = fs.readdirSync(files).filter(name => /\.(sst|blob|log)$/.test(name))
+      .map(name => fs.statSync(path.join(files, name), { throwIfNoEntry: false })?.size ?? 0);
+    this.gigabytes = sum(sizes) / 1e9;
     console.log(`${this.data.keys} keys, ${this.data.records} records, ${this.gigabytes.toFixed(2)} GB on a node`);
   }
 
@@ -49,10 +50,12 @@ class LargeCluster {
     if (fs.existsSync(mark) && fs.readFileSync(mark, 'utf8') === terms) {
       return this.#weigh();
     } else if (fs.existsSync(directory) && fs.readdirSync(directory).length > 0) {
-      throw new Failure(`--data = ${directory} is not allowed; allowed: a new directory, or one loaded with ${terms}`, 2);
+      throw new Failure(
+        `--data = ${directory} is not allowed; allowed: a new directory, or one loaded with ${terms}`, 2);
     }
     await Promise.all([data.save(redisPort), cluster.up()]);
-    const progress = setInterval(async () => console.error(`${await cluster.ask(0, 'DBSIZE')} of ${data.keys} keys`), 20_000);
+    const progress = setInterval(async () => console.error(`${await cluster.ask(0, 'DBSIZE')} of ${data.keys} keys`),
+      20_000);
     const seconds = await data.importInto(cluster).finally(() => clearInterval(progress));
     fs.writeFileSync(mark, terms);
     this.#weigh();
@@ -92,7 +95,7 @@ class LargeCluster {
       await cluster.kill(2);
       const begin = nowSeconds();
       cluster.start(2);
-      this.#report('restart, until it serves', await cluster.untilCaughtUp(2) - begin);
+      this.#report('restart, until it has caught up', await cluster.untilCaughtUp(2) - begin);
       this.#report('restart, until it has counted', await cluster.untilHolds(2, data.keys) - begin);
     });
     await data.verify(cluster.ports[2]);

@@ -46,7 +46,8 @@ async function churn(server, strings, hashes, seconds) {
 async function run(options) {
   await printHeading(options);
   process.env.TORC_JAVA_OPTS = `-Xlog:gc:file=${work('gc.log')}::filecount=0 ${process.env.TORC_JAVA_OPTS ?? ''}`;
-  const server = new Cluster(await freePorts(options, 1), options, { name: 'torc1', memory: options.memory, flags: PATIENT });
+  const server = new Cluster(await freePorts(options, 1), options,
+    { name: 'torc1', memory: options.memory, flags: PATIENT });
   server.start(0, ['server']);
   await server.untilInfo(0, /torc_ready:1/);
   const [strings, hashes] = [STRINGS, HASHES].map(all => Math.ceil(all * options.size / 100));

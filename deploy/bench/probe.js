@@ -28,7 +28,7 @@ class Probe {
     const { cluster, load, rate } = this;
     cluster.resetPeaks();
     const [begin, cpu, latencies] = [nowSeconds(), cluster.cpuMicros, load.phase(rate, phase)];
-    const further = await work().finally(() => load.phase(rate));
+    const further = await work().finally(() => void load.phase(rate));
     const seconds = nowSeconds() - begin;
     const cores = (cluster.cpuMicros - cpu) / 1e6 / seconds;
     const { GET, SET } = await latencies;
