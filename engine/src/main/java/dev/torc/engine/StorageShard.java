@@ -458,7 +458,7 @@ public final class StorageShard {
     var answers = locks.around(steps, () -> store.performUntilStalled(steps, now), now);
     sweep.onRequests(answers.size(), now);
     countWrites(steps);
-    if (isRetry && !answers.isEmpty()) {
+    if (held.isStalled() && !steps.subList(0, answers.size()).stream().allMatch(StepBatch::isReadOnly)) {
       held.onTaken();
     }
     int from = 0;

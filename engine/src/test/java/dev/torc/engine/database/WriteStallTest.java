@@ -92,6 +92,7 @@ class WriteStallTest {
       Thread.onSpinWait();
     }
     assertThat(engine.figures().disk()).isEqualTo(DiskState.OK);
+    assertThat(shard.holdsWrites()).as("the next stall has its whole time again").isFalse();
   }
 
   /** Time passes twenty times slower than on this machine, so that a slow machine does not exceed a time limit. */
