@@ -40,6 +40,11 @@ public final class CollectionCounts {
   private static final int MOST_DROPPED_IN_COMMIT = 1_000;
   private static final int PART_OF_HOT_RECORDS = 4;
   private static final long LEAST_BYTES = 1 << 20;
+  /**
+   * Counts are many small objects, and the pause of a full garbage collection grows with their number. A node with more
+   * shards has more cores for the collector.
+   */
+  private static final long MAX_COUNTS_BYTES = 32 << 20;
   private static final ValueType[] TYPES = ValueType.values();
 
   private record Id(Key collection, ValueType type) {
@@ -79,8 +84,9 @@ public final class CollectionCounts {
     this.expiry = expiry;
     this.shard = shard;
     var config = database.config();
-    this.mostBytes = Math.max(LEAST_BYTES, config.hotRecordsBytes() / config.shards() / PART_OF_HOT_RECORDS);
-    this.positioned = new PositionCache<>(mostBytes);
+    long shareBytes = Math.max(LEAST_BYTES, config.hotRecordsBytes() / config.shards() / PART_OF_HOT_RECORDS);
+    this.mostBytes = Math.min(shareBytes, MAX_COUNTS_BYTES);
+    this.positioned = new PositionCache<>(shareBytes);
   }
 
   /** Whether the cluster has reached format 3. */
