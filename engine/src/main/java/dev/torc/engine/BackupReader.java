@@ -137,9 +137,10 @@ public final class BackupReader implements AutoCloseable {
         var disk = cursors.peek().key;
         var key = DiskKey.parse(disk, 0);
         var found = new KeyCopies();
+        byte[] merged = null;
         while (!cursors.isEmpty() && Arrays.equals(cursors.peek().key, disk)) {
           var cursor = cursors.remove();
-          cursor.addTo(found, key, isReplica);
+          merged = cursor.addTo(found, key, isReplica, merged);
           if (cursor.next()) {
             cursors.add(cursor);
           }
@@ -210,9 +211,18 @@ public final class BackupReader implements AutoCloseable {
       return isWithin;
     }
 
-    private void addTo(KeyCopies found, Key of, BiPredicate<NodeId, Key> isReplica) {
+    /**
+     * Most replicas hold the same bytes, and these are decoded once.
+     *
+     * @param merged the record of the key that was added last, or null. The result is the next such value
+     */
+    private byte[] addTo(KeyCopies found, Key of, BiPredicate<NodeId, Key> isReplica, byte[] merged) {
       try {
-        copy.addTo(found, of, isReplica, table, values.of(key, entries));
+        var value = values.of(key, entries);
+        if (table != Table.RECORDS || !Arrays.equals(value, merged)) {
+          copy.addTo(found, of, isReplica, table, value);
+        }
+        return table == Table.RECORDS ? value : merged;
       } catch (MalformedException | RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
       }

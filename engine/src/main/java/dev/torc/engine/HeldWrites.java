@@ -10,7 +10,7 @@ import java.util.List;
  */
 public final class HeldWrites {
   public static final long PATIENCE_MILLIS = 1_500;
-  static final long RETRY_MILLIS = 2;
+  public static final long RETRY_MILLIS = 2;
 
   private final ArrayDeque<StepBatch> batches = new ArrayDeque<>();
   private long sinceMillis;

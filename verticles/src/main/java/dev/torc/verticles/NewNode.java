@@ -6,8 +6,8 @@ import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.engine.HeldWrites;
 import dev.torc.engine.RocksEngine;
-import dev.torc.engine.StepBatch;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
@@ -17,8 +17,15 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 
-/** The data directory of a node that has never run, while it is filled. */
+/**
+ * The data directory of a node that has never run, while it is filled. Its own thread writes one batch while the caller
+ * reads the next.
+ */
 final class NewNode implements AutoCloseable {
   private static final int MOST_STEPS = 1_000;
   private static final long MOST_BYTES = 4 << 20;
@@ -27,8 +34,9 @@ final class NewNode implements AutoCloseable {
   private final Path directory;
   private final NodeClock clock = new NodeClock();
   private final RocksEngine engine;
+  private final ExecutorService writer = Executors.newSingleThreadExecutor();
+  private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
   private List<StoreStep> waiting = new ArrayList<>();
-  private int slot;
   private long bytes;
   private long keys;
 
@@ -36,7 +44,8 @@ final class NewNode implements AutoCloseable {
   NewNode(Member member, Path directory, long memoryBytes, ReplicaCounts counts) {
     this.member = member;
     this.directory = directory;
-    this.engine = RocksEngine.open(EngineConfig.of(directory, memoryBytes).withHotRecordsBytes(MOST_BYTES),
+    this.engine = RocksEngine.open(
+        EngineConfig.of(directory, memoryBytes).withShards(1).withHotRecordsBytes(MOST_BYTES),
         EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken).with(saved -> counts));
     engine.onFormat(member.format());
   }
@@ -58,45 +67,65 @@ final class NewNode implements AutoCloseable {
     return keys;
   }
 
-  /** Keys come in the order of their slots. */
   void add(Key key, StoredRecord record) {
-    if (key.slot() != slot) {
-      write();
-    }
-    slot = key.slot();
     bytes += key.bytes().size() + record.valueBytes();
     keys += key.database() < Key.DATABASES && record.isLive(clock.now().wallMillis()) ? 1 : 0;
     waiting.add(new StoreStep.Merge(key, record));
     // A large value does not wait for the next one. Otherwise each new node would hold one.
-    if (waiting.size() == MOST_STEPS || bytes >= MOST_BYTES) {
+    if (bytes >= MOST_BYTES) {
       write();
+    } else if (waiting.size() == MOST_STEPS) {
+      beginWrite();
     }
   }
 
   /** Writes what was added. While the disk is too slow for the writes, this waits. */
   void write() {
-    while (!waiting.isEmpty()) {
-      var answered = new CompletableFuture<List<StoreAnswer>>();
-      if (!engine.shardOf(slot).submit(new StepBatch(waiting, answered::complete))) {
-        throw new EngineException(directory + " takes no records");
-      }
-      var answers = answered.join();
-      var again = new ArrayList<StoreStep>();
-      for (int i = 0; i < answers.size(); i++) {
-        if (answers.get(i) instanceof StoreAnswer.Failed failed) {
-          if (failed.cause() != StoreAnswer.Cause.BUSY) {
-            throw new EngineException("a record cannot be written to " + directory + ": " + failed.reason());
-          }
-          again.add(waiting.get(i));
-        }
-      }
-      waiting = again;
-    }
+    beginWrite();
+    awaitWrite();
+  }
+
+  private void beginWrite() {
+    awaitWrite();
+    var steps = waiting;
+    written = CompletableFuture.runAsync(() -> performAll(steps), writer);
+    waiting = new ArrayList<>();
     bytes = 0;
+  }
+
+  private void awaitWrite() {
+    try {
+      written.join();
+    } catch (CompletionException failed) {
+      throw failed.getCause() instanceof EngineException cause ? cause : failed;
+    }
+  }
+
+  /** It does not use the shard's queue, which refuses stalled writes before a client would time out. */
+  private void performAll(List<StoreStep> steps) {
+    for (var stalled = perform(steps); !stalled.isEmpty(); stalled = perform(stalled)) {
+      LockSupport.parkNanos(HeldWrites.RETRY_MILLIS * 1_000_000);
+    }
+  }
+
+  /** Returns the steps that must be repeated. */
+  private List<StoreStep> perform(List<StoreStep> steps) {
+    var answers = engine.shards().getFirst().performNow(steps);
+    var again = new ArrayList<StoreStep>();
+    for (int i = 0; i < answers.size(); i++) {
+      if (answers.get(i) instanceof StoreAnswer.Failed failed) {
+        if (failed.cause() != StoreAnswer.Cause.BUSY) {
+          throw new EngineException("a record cannot be written to " + directory + ": " + failed.reason());
+        }
+        again.add(steps.get(i));
+      }
+    }
+    return again;
   }
 
   @Override
   public void close() {
+    writer.close();
     engine.close();
   }
 }

@@ -1,0 +1,92 @@
+package dev.torc.verticles;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.engine.HeldWrites;
+import dev.torc.engine.database.Database;
+import dev.torc.protocol.Bytes;
+import dev.torc.verticles.config.Seed;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+
+@Timeout(180)
+class NewNodeTest {
+  private NewNode node;
+
+  @BeforeEach
+  void open(@TempDir Path directory) {
+    node = new NewNode(Restore.founders(List.of(Seed.parse("127.0.0.1:7001")), "secret").getFirst(), directory,
+        64 << 20, ReplicaCounts.of(PolicyTable.EMPTY));
+  }
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void recordsOfManySlotsShareABatch() {
+    fill(2_500, 10);
+
+    assertThat(node.engine().liveKeys()).hasValue(2_500);
+    assertThat(node.engine().figures().batches()).isLessThan(10);
+  }
+
+  @Test
+  void aRestoreOutlastsAStallForWhichClientsAreRefused() throws Exception {
+    var rocks = rocks();
+    rocks.pauseBackgroundWork();
+
+    var filled = CompletableFuture.runAsync(() -> fill(40, 1 << 20));
+    long attempts = 50 + HeldWrites.PATIENCE_MILLIS / HeldWrites.RETRY_MILLIS;
+    while (!filled.isDone() && node.engine().figures().batches() < attempts) {
+      Thread.onSpinWait();
+    }
+    boolean hasWaited = !filled.isDone();
+    rocks.continueBackgroundWork();
+    filled.get();
+
+    assertThat(hasWaited).isTrue();
+    assertThat(node.engine().liveKeys()).hasValue(40);
+  }
+
+  private void fill(int keys, int bytes) {
+    var record = StoredRecord.EMPTY.replacedBy(Content.of(Bytes.of(new byte[bytes])), VersionVector.EMPTY,
+        new Dot(Dot.BATCHES, Hlc.atMillis(1_000)));
+    for (int i = 0; i < keys; i++) {
+      node.add(Key.of(0, Bytes.of("k" + i)), record);
+    }
+    node.write();
+  }
+
+  /** Only a test stops flushes by hand, so the access is by reflection. */
+  private RocksDB rocks() throws ReflectiveOperationException {
+    var database = (Database) field(node.engine(), "database");
+    try {
+      return (RocksDB) field(database.enter(), "db");
+    } finally {
+      database.leave();
+    }
+  }
+
+  private static Object field(Object of, String name) throws ReflectiveOperationException {
+    var field = of.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(of);
+  }
+}
