@@ -97,7 +97,7 @@ async function refill({ cluster, probe }) {
   cluster.start(2);
   await probe.measure('kill -9 and start of Java', () => cluster.untilStarted(2));
   await probe.measure('refill', async () => {
-    await cluster.untilCaughtUp(2);
+    await cluster.untilRefilled(2);
     return { records: await keysOf(cluster, 2) };
   });
 }

@@ -134,6 +134,13 @@ class Cluster {
     return this.untilInfo(index, /catching_up:no/);
   }
 
+  /** Before its first key arrives, neither the node nor the topology need show that a copy is due. */
+  async untilRefilled(index) {
+    await until('a key has arrived', async () => await this.metric(index, 'torc_keys') > 0, { everySeconds: 0.5 });
+    await this.untilMoved();
+    return this.untilCaughtUp(index);
+  }
+
   /** Fails if a node that has counted its keys keeps another number. */
   async untilHolds(index, keys) {
     const held = () => this.metric(index, 'torc_keys');
@@ -149,6 +156,7 @@ class Cluster {
     try {
       await this.untilHolds(index, data.keys);
       await data.verify(this.allPorts[index]);
+      console.error(`n${index + 1} of ${this.name} is verified`);
     } finally {
       others.forEach(pid => process.kill(pid, 'SIGCONT'));
     }

@@ -74,7 +74,6 @@ class LargeCluster {
     await this.probe.end();
     this.probe.table.print();
     await cluster.verifyAlone(2, data);
-    console.error('n3 is verified');
   }
 
   async #steady() {
@@ -105,7 +104,7 @@ class LargeCluster {
     const { cluster } = this;
     await cluster.loseDisk(2);
     cluster.start(2);
-    this.#report('new disk', await this.probe.measure('new disk', () => cluster.untilCaughtUp(2)));
+    this.#report('new disk', await this.probe.measure('new disk', () => cluster.untilRefilled(2)));
   }
 
   /** It writes one node from all three copies, as each machine does with backup.restore. */
@@ -124,7 +123,6 @@ class LargeCluster {
     restored.start(0, ['server']);
     await restored.untilInfo(0, /torc_ready:1/);
     await restored.verifyAlone(0, this.data);
-    console.error('the restored node is verified');
   }
 }
 

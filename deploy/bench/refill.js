@@ -45,11 +45,7 @@ async function copy(cluster, data, isReplaced, kill) {
   cluster.start(receiver, command);
   const [started, cpuAtStart] = [await cluster.untilStarted(receiver), cluster.cpuMicros];
   const killed = kill !== 'none' && await interrupt(cluster, data, receiver, kill === 'source' ? 1 : receiver, command);
-  if (isReplaced) {
-    await cluster.untilInfo(0, new RegExp(`name=n${receiver + 1},`));
-    await cluster.untilMoved();
-  }
-  const end = await cluster.untilCaughtUp(receiver);
+  const end = await cluster.untilRefilled(receiver);
   return {
     'copy s': end - started, 'with the start s': end - begin,
     'CPU µs': (cluster.cpuMicros - cpuAtStart) / data.records,
@@ -70,8 +66,7 @@ async function measure(cluster, test, data, copies, tables) {
     setRoundTrips(() => roundTrip);
     tables.copies.report({ ...labels, copy: index + 1, 'round trip': roundTrip, kill },
       await copy(cluster, data, test === '4kb', kill));
-    await cluster.verifyAlone(Math.max(...cluster.running), data);
-    console.error('verified');
+    await attempt(() => cluster.verifyAlone(Math.max(...cluster.running), data));
   }
 }
 
