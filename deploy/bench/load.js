@@ -5,6 +5,7 @@ const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
 const readline = require('node:readline');
+const { hostOf } = require('./network');
 const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep, until, work } = require('./processes');
 
 const BATCH = 100;
@@ -20,12 +21,43 @@ const CRC16 = Uint16Array.from({ length: 256 },
 /** The names are those of redis-benchmark. */
 const key = (prefix, number) => `${prefix}:${String(number).padStart(12, '0')}`;
 
+const encode = words => `*${words.length}\r\n${words.map(word => `$${`${word}`.length}\r\n${word}\r\n`).join('')}`;
+
+/** Sends a pipeline on a new connection, and returns the replies as texts and arrays. It starts no process. */
+async function call(port, ...commands) {
+  const socket = net.connect({ port, host: hostOf(port), noDelay: true }).setEncoding('latin1');
+  const chunks = socket[Symbol.asyncIterator]();
+  let input = '';
+  const line = async (minLength = 0) => {
+    while (!input.includes('\r\n', minLength)) {
+      const { value, done } = await chunks.next();
+      if (done) {
+        throw new Failure(`the server on port ${port} has closed a connection`);
+      }
+      input += value;
+    }
+    const text = input.slice(0, input.indexOf('\r\n', minLength));
+    input = input.slice(text.length + 2);
+    return text;
+  };
+  const replies = async count => {
+    const all = [];
+    while (all.length < count) {
+      const head = await line();
+      const rest = head.slice(1);
+      all.push(head[0] === '*' ? await replies(+rest) : head[0] === '$' && rest >= 0 ? await line(+rest) : rest);
+    }
+    return all;
+  };
+  socket.write(commands.map(encode).join(''));
+  return replies(commands.length).finally(() => socket.destroy());
+}
+
 /** Returns a function that sends a pipeline and returns its errors. Each reply must have one line. */
 async function connect(port) {
   const socket = net.connect({ port, host: '127.0.0.1', noDelay: true });
   await once(socket, 'connect');
   const lines = readline.createInterface({ input: socket, crlfDelay: Infinity })[Symbol.asyncIterator]();
-  const encode = words => `*${words.length}\r\n${words.map(word => `$${`${word}`.length}\r\n${word}\r\n`).join('')}`;
   return Object.assign(async commands => {
     socket.write(commands.map(encode).join(''));
     const errors = [];
@@ -135,36 +167,49 @@ const jdk = program => output(['bash', '-c', 'set -e; jar=none options=$0/jvm.op
 
 /**
  * Starts GETs and SETs of existing keys. `phase(rate, name)` begins a phase; one without a name is not reported.
- * `end()` returns the figures of each phase and command.
+ * Its promise has the figures by command, once the phase has ended. `end()` returns those of all phases.
  */
-async function steadyLoad(ports, { keys, bytes, samples }, pinning = []) {
+async function steadyLoad(ports, { keys, bytes, samples }) {
   let child;
   // These options give quick compilation and short pauses, so that the generator adds little to the latency.
   const java = [await jdk('java'), '-Xmx512m', '-Xmn16m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-  const report = output([...pinning, ...java, path.join(__dirname, 'OpenLoop.java'), ports.join(), keys, bytes,
+  const report = output([...java, path.join(__dirname, 'OpenLoop.java'), ports.join(), keys, bytes,
     samples ?? ''], { started: started => child = started });
   await Promise.race([once(child.stdout, 'data'), report]);
   // The race handles an error of the generator. A later error must end the run at once.
   report.catch(error => {
     throw error;
   });
+  const [results, awaited] = [[], []];
+  readline.createInterface({ input: child.stdout }).on('line', line => {
+    if (line && results.push(parsePhase(line)) % 2 === 0) {
+      awaited.shift()(Object.fromEntries(results.slice(-2).map(({ command, figures }) => [command, figures])));
+    }
+  });
   return {
-    phase: (rate, name = '') => child.stdin.write(`${rate} ${name}\n`),
+    phase: (rate, name = '') => {
+      child.stdin.write(`${rate} ${name}\n`);
+      return new Promise(resolve => awaited.push(resolve));
+    },
     end: async () => {
       child.stdin.end();
-      const phases = (await report).split('\n').slice(1).map(line => line.split('\t'));
-      return phases.map(([name, command, seconds, requests, errors, p50, p99, p999, max, firstError]) => {
-        if (errors > 0) {
-          console.error(`${errors} ${command}s failed in the phase "${name}", the first with ${firstError}`);
-          process.exitCode = 1;
-        }
-        return {
-          name, command, figures: {
-            s: +seconds, requests: +requests, errors: +errors, 'p50 ms': +p50, 'p99 ms': +p99, 'p99.9 ms': +p999,
-            'max ms': +max,
-          },
-        };
-      }).filter(phase => phase.name);
+      await report;
+      return results.filter(phase => phase.name);
+    },
+  };
+}
+
+/** A line of OpenLoop.java. */
+function parsePhase(line) {
+  const [name, command, seconds, requests, errors, p50, p99, p999, max, firstError] = line.split('\t');
+  if (errors > 0) {
+    console.error(`${errors} ${command}s failed in the phase "${name}", the first with ${firstError}`);
+    process.exitCode = 1;
+  }
+  return {
+    name, command, figures: {
+      s: +seconds, requests: +requests, errors: +errors, 'p50 ms': +p50, 'p99 ms': +p99, 'p99.9 ms': +p999,
+      'max ms': +max,
     },
   };
 }
@@ -198,5 +243,6 @@ async function compile(source, artifacts, ...libraries) {
 }
 
 module.exports = {
-  compile, connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu, workload,
+  call, compile, connect, encode, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad,
+  withCpu, workload,
 };

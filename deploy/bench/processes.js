@@ -8,7 +8,7 @@ const { setTimeout: sleepMillis } = require('node:timers/promises');
 
 const CHECKOUT = path.resolve(__dirname, '../..');
 const MICROS_OF_A_TICK = 10_000;
-const status = (pid, field) => fs.readFileSync(`/proc/${pid}/status`, 'latin1').match(`${field}:\\s*(\\S+)`)[1];
+const status = (pid, field) => fs.readFileSync(`/proc/${pid}/status`, 'latin1').match(`${field}:\\s*(\\S+)`)?.[1];
 /** The numbers of the cores that this process may use. */
 const CORES = status('self', 'Cpus_allowed_list').split(',').map(range => range.split('-').map(Number))
   .flatMap(([first, last = first]) => Array.from({ length: last - first + 1 }, (_, i) => first + i));
@@ -105,6 +105,16 @@ async function until(what, check, { everySeconds = 0.2, limitSeconds = 300 } = {
   }
 }
 
+/** If this part of a run fails, the run goes on, and ends with status 1. */
+async function attempt(part) {
+  try {
+    await part();
+  } catch (error) {
+    console.log(`FAILED: ${error instanceof Failure ? error.message : error.stack}`);
+    process.exitCode = 1;
+  }
+}
+
 process.on('exit', () => {
   children.forEach(child => child.kill('SIGKILL'));
   if (directory) {
@@ -116,6 +126,6 @@ process.on('exit', () => {
 ['SIGHUP', 'SIGINT', 'SIGTERM'].forEach(name => process.on(name, () => process.exit(128 + os.constants.signals[name])));
 
 module.exports = {
-  CHECKOUT, CORES, Failure, awaitCalm, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids, nowSeconds,
-  output, sleep, sum, until, work,
+  CHECKOUT, CORES, Failure, attempt, awaitCalm, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids,
+  nowSeconds, output, sleep, sum, until, work,
 };

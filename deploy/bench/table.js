@@ -10,7 +10,7 @@ function median(numbers) {
 /** Small figures have two decimals, and small times three. A count has none. */
 function format(column, value) {
   const size = Math.abs(value);
-  const isCount = /^(errors|requests|keys|records|jobs )/.test(column);
+  const isCount = /^(errors|pauses|requests|keys|records|jobs )/.test(column);
   const digits = isCount || size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 || !/(^| )m?s$/.test(column) ? 2 : 3;
   return Number.isFinite(value)
     ? value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })
@@ -28,6 +28,13 @@ class Table {
     this.#rows.set(key, { labels, rounds: [...this.#rows.get(key)?.rounds ?? [], figures] });
     this.#columns.push(...Object.keys(figures).filter(column => !this.#columns.includes(column)));
     return this;
+  }
+
+  /** Also prints the row at once, so that a later failure of a long run does not lose it. */
+  report(labels, figures) {
+    const cells = Object.entries(figures).map(([column, value]) => `${column} = ${format(column, value)}`);
+    console.error(`${Object.values(labels).join(', ')}: ${cells.join('; ')}`);
+    return this.add(labels, figures);
   }
 
   /** NaN if there is no such figure. */
@@ -64,7 +71,7 @@ class Table {
   /** Prints Markdown. Columns without figures are left out. */
   print(write = console.log) {
     const rows = [...this.#rows.values()].map(row => row.labels);
-    const labels = Object.keys(rows[0]).map(name => [name, ...rows.map(row => String(row[name]))]);
+    const labels = Object.keys(rows[0] ?? { 'no figures': '' }).map(name => [name, ...rows.map(row => String(row[name]))]);
     const figures = this.#columns.map(id => [id, id.split('\n')[0]])
       .map(([id, title]) => [title, ...rows.map(row => format(title, this.figure(row, id)))])
       .filter(cells => cells.slice(1).some(Boolean));

@@ -496,7 +496,7 @@ public final class StorageShard {
     var steps = alone ? taken.getFirst().steps() : allSteps();
     var answers = locks.around(steps, () -> store.performUntilStalled(steps, now), now);
     scheduler.onRequests(writtenRecords(steps));
-    if (isRetry && !answers.isEmpty()) {
+    if (held.isStalled() && !steps.subList(0, answers.size()).stream().allMatch(StepBatch::isReadOnly)) {
       held.onTaken();
     }
     int from = 0;
