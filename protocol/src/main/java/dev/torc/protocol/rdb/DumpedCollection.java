@@ -45,7 +45,12 @@ final class DumpedCollection {
 
   /** The earliest expiry of a field; 0 if there is none. Any other needs the format of Redis 7.4. */
   static long firstExpiry(DumpPayload.Content.Elements content) {
-    return content.elements().stream().mapToLong(DumpedElement::expiresAtMillis).filter(it -> it != 0).min().orElse(0);
+    long first = 0;
+    for (var element : content.elements()) {
+      long expiry = element.expiresAtMillis();
+      first = expiry != 0 && (first == 0 || expiry < first) ? expiry : first;
+    }
+    return first;
   }
 
   static void write(DumpPayload.Content.Elements content, RdbWriter out) {

@@ -1,26 +1,26 @@
 package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.resp.Decimal;
-import java.io.ByteArrayOutputStream;
 import java.util.OptionalLong;
 
 /** Writes the parts of a value as in an RDB file. */
 final class RdbWriter {
-  private final ByteArrayOutputStream out;
+  private final ByteWriter out;
 
   RdbWriter(int expectedBytes) {
-    this.out = new ByteArrayOutputStream(expectedBytes);
+    this.out = new ByteWriter(expectedBytes);
   }
 
   RdbWriter u8(int number) {
-    out.write(number);
+    out.u8(number);
     return this;
   }
 
   RdbWriter little(long number, int bytes) {
     for (int i = 0; i < bytes; i++) {
-      out.write((int) (number >>> 8 * i));
+      out.u8((int) (number >>> 8 * i));
     }
     return this;
   }
@@ -37,7 +37,7 @@ final class RdbWriter {
   /** A string that is not written as a number, whatever it contains. */
   RdbWriter text(Bytes string) {
     size(string.size());
-    out.writeBytes(string.array());
+    out.raw(string.array(), 0, string.size());
     return this;
   }
 
@@ -60,7 +60,7 @@ final class RdbWriter {
   }
 
   RdbWriter raw(byte[] bytes) {
-    out.writeBytes(bytes);
+    out.raw(bytes, 0, bytes.length);
     return this;
   }
 
@@ -69,6 +69,6 @@ final class RdbWriter {
   }
 
   byte[] toBytes() {
-    return out.toByteArray();
+    return out.toArray();
   }
 }
