@@ -45,6 +45,8 @@ final class WorkingSet<I, V> {
   private static final Logger LOG = LoggerFactory.getLogger(WorkingSet.class);
   /** A map that a large run has grown is replaced, because clearing it takes time in proportion to its size. */
   private static final int KEPT_ENTRIES = 512;
+  /** The new elements of so large a run are not cached. They would evict the records that clients ask for. */
+  private static final int MIN_BULK_ENTRIES = 4_096;
 
   /** Where the values of one kind are between two runs: on the disk, and some of them also in a cache. */
   interface Backing<I, V> {
@@ -220,12 +222,13 @@ final class WorkingSet<I, V> {
 
   /** After the commit: the cache gets the values as they are on the disk now. */
   void keepHot() {
+    boolean isBulk = all.size() >= MIN_BULK_ENTRIES;
     for (int i = 0; i < all.size(); i++) {
       var entry = all.get(i);
       if (entry.now == null || entry.isOutline()) {
         continue;
       }
-      if (entry.isHot ? entry.isChanged() : !isPassing && !entry.isPassing) {
+      if (entry.isHot ? entry.isChanged() : !isPassing && !entry.isPassing && !(isBulk && entry.isKnown)) {
         backing.cache(entry.id, entry.toCache);
       } else if (entry.isKnown && entry.isChanged()) {
         backing.cache(entry.id, null);
