@@ -238,9 +238,10 @@ launch() {
         -jar "$jar" "$@"
       ;;
     import | export | backups)
+      use_archive
       read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
       exec "$java" -Xmx1g -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtorc.log.level=warn "${self_options[@]}" \
-        ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"
+        ${share[@]+"${share[@]}"} ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"
       ;;
     check-config)
       TORC_MEMORY='' node_memory "$@"
