@@ -20,6 +20,7 @@ import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.TransferException;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -102,7 +103,9 @@ final class ClusterAccess implements AutoCloseable {
   }
 
   static TorcCommand command(List<Bytes> words) {
-    return TorcCommand.of(words.getFirst().text(), words.stream().skip(1).map(Bytes::array).toArray());
+    var arguments = new Object[words.size() - 1];
+    Arrays.setAll(arguments, i -> words.get(i + 1).array());
+    return TorcCommand.of(words.getFirst().text(), arguments);
   }
 
   /** Waits for a request of a client, which has repeated it already. */

@@ -45,8 +45,8 @@ final class Follower implements Replay.Source {
     this.replay = new Replay(context, held, link.number(), this);
     this.source = SourceSocket.commands(link.shard(), LARGEST_COPY_BYTES);
     this.lag = new SourceLag(link);
-    this.loader = new KeyLoader(context.cluster(), context.report(), new KeyLoader.Counts(new AtomicLong()),
-        new KeyLoader.Rules(true, false, 0, () -> false, held::hold), context.state(), link.name("copies"));
+    this.loader = new KeyLoader(context.cluster(), context.report(), new KeyLoader.Counts(new AtomicLong(), false),
+        new KeyLoader.Rules(true, false, false, SortedRun.BATCH_BYTES, () -> false, held::hold), context.state(), link.name("copies"));
   }
 
   /** From any thread. */

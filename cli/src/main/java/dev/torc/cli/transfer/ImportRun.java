@@ -28,7 +28,7 @@ final class ImportRun {
   private static final String COMMANDS = "commands";
   private static final String ALL = "all";
   private static final String SCANS = "scans";
-  private static final long STRING_BYTES = 128 << 20;
+  private static final long RUN_BYTES = 128 << 20;
 
   private final ImportContext context;
   private final ImportIdentity identity;
@@ -193,7 +193,7 @@ final class ImportRun {
     }
     var elements = report.begin("importing", "strings and elements",
         context.selection().toString().isEmpty() ? files.stream().mapToLong(FileSource::elements).sum() : -1);
-    loadEach(files.size(), hasCommands, elements, (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
+    loadEach(files.size(), hasCommands, new KeyLoader.Counts(elements, true), (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
         context.selection(), new FilePlaces(loader, elements)));
   }
 
@@ -201,7 +201,7 @@ final class ImportRun {
     state.put(SCANS, true);
     var scans = shards.stream().map(shard -> new SourceScan(shard, cluster.maxBytes(), context.selection())).toList();
     var keys = report.begin("importing", "keys", scans.stream().mapToLong(SourceScan::keys).sum());
-    loadEach(scans.size(), false, keys,
+    loadEach(scans.size(), false, new KeyLoader.Counts(keys, false),
         (loader, i) -> scans.get(i).run(loader.savedPlace(), loader, keys, loader::onPlace));
     var missed = "a scan misses each write and deletion that follows its read of the key, and may miss new keys."
         + " Stop the writers, import again with --replace, and compare with --verify";
@@ -212,13 +212,12 @@ final class ImportRun {
     }
   }
 
-  private void loadEach(int shards, boolean hasCommands, AtomicLong progress, ObjIntConsumer<KeyLoader> read) {
-    var counts = new KeyLoader.Counts(progress);
+  private void loadEach(int shards, boolean hasCommands, KeyLoader.Counts counts, ObjIntConsumer<KeyLoader> read) {
     boolean mayReplace = replaces || hasCommands || identity.wasEmpty();
     UnaryOperator<DumpedPart> change = hasCommands ? new HeldExpiries(context)::hold : part -> part;
     identity.mark();
     try (var pace = new ClientCourtesy(cluster.seed())) {
-      var rules = new KeyLoader.Rules(mayReplace, replaces, mayReplace ? STRING_BYTES / shards : 0,
+      var rules = new KeyLoader.Rules(mayReplace, replaces, mayReplace, RUN_BYTES / shards,
           pace::areClientsActive, change);
       each(shards, i -> {
         var loader = new KeyLoader(cluster, report, counts, rules, state, "shard." + i);

@@ -1,22 +1,13 @@
 package dev.torc.cli.transfer;
 
-import static dev.torc.verticles.transfer.KeyServer.words;
-
-import dev.torc.client.TorcReply;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedPart;
-import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.rdb.KeySink;
-import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
-import io.vertx.core.Future;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -26,16 +17,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Writes keys into the cluster. Small keys are written whole, many in one transaction. A {@link LargeKeyLoad} writes
- * large ones, and a {@link StringLoad} those strings that may replace a key. A key that exists and may not be replaced
- * is compared, so an import can be repeated.
+ * Writes keys into the cluster, through a {@link SmallKeyLoad} or a {@link LargeKeyLoad}, and saves its progress. A key
+ * that exists and may not be replaced is compared, so an import can be repeated.
  */
 final class KeyLoader implements KeySink {
-  private static final int BATCH_KEYS = 1_000;
-  private static final int BATCH_ELEMENTS = 5_000;
-  private static final long BATCH_BYTES = 1 << 20;
-  private static final int BATCHES_AT_ONCE = 4;
-  private static final long SAVE_NANOS = 1_000_000_000;
   private static final String EXISTS = "it exists with another value or expiry; use --replace";
 
   private final ClusterAccess cluster;
@@ -44,16 +29,9 @@ final class KeyLoader implements KeySink {
   private final Rules rules;
   private final ImportState state;
   private final String name;
-  private final KeyScanner present;
   private final KeyServer server;
-  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
-  private final StringLoad strings;
-  private String placeBeforeStrings;
-  private List<DumpedPart> batch = new ArrayList<>();
-  private long batchBytes;
-  private int batchElements;
+  private final SmallKeyLoad small;
   private String place;
-  private long savedNanos = SystemClock.nanos();
   /** What takes the further parts of a large key. Both are null if these are dropped. */
   private LargeKeyLoad large;
   private KeyDigest compared;
@@ -61,24 +39,27 @@ final class KeyLoader implements KeySink {
   /**
    * The keys that were written, that the cluster had with the same value, and that had expired.
    *
-   * @param progress of the source, from which the loader subtracts the strings that it holds back
+   * @param progress of the source, from which the loader subtracts the keys that it holds back
+   * @param countsElements whether the unit of the progress is an element, or else a key
    */
-  record Counts(LongAdder written, LongAdder present, LongAdder expired, AtomicLong progress) {
-    Counts(AtomicLong progress) {
-      this(new LongAdder(), new LongAdder(), new LongAdder(), progress);
+  record Counts(LongAdder written, LongAdder present, LongAdder expired, AtomicLong progress, boolean countsElements) {
+    Counts(AtomicLong progress, boolean countsElements) {
+      this(new LongAdder(), new LongAdder(), new LongAdder(), progress, countsElements);
+    }
+
+    int progressOf(SmallKey key) {
+      return countsElements ? key.count() : 1;
     }
   }
 
   /**
-   * @param stringBytes the memory of a {@link StringLoad}; 0 if strings are written in transactions too
+   * @param setsPlainly whether strings are written without transactions, which replaces their keys
+   * @param runBytes the memory of a {@link SortedRun}. A loader has two at a time
    * @param yields whether the import must leave time for other clients now
    * @param change is applied to each part before it is written
    */
-  record Rules(boolean replaces, boolean replacesLibraries, long stringBytes, BooleanSupplier yields,
+  record Rules(boolean replaces, boolean replacesLibraries, boolean setsPlainly, long runBytes, BooleanSupplier yields,
       UnaryOperator<DumpedPart> change) {}
-
-  /** @param place of the source behind these keys */
-  private record Sent(List<DumpedPart> keys, Future<List<TorcReply>> replies, String place) {}
 
   /** @param name under which the state has the progress of this loader */
   KeyLoader(ClusterAccess cluster, TransferReport report, Counts counts, Rules rules, ImportState state, String name) {
@@ -89,8 +70,7 @@ final class KeyLoader implements KeySink {
     this.state = state;
     this.name = name;
     this.server = cluster.connect();
-    this.present = new KeyScanner(server, Integer.MAX_VALUE);
-    this.strings = new StringLoad(cluster, rules.yields, counts.progress);
+    this.small = new SmallKeyLoad(cluster, report, counts, rules);
     this.place = savedPlace();
   }
 
@@ -117,8 +97,6 @@ final class KeyLoader implements KeySink {
       counts.expired.increment();
     } else if (cluster.refusal(part.head()).isPresent()) {
       report.skip(part.head(), cluster.refusal(part.head()).get());
-    } else if (rules.stringBytes > 0 && part.type() == ValueType.STRING) {
-      addString(part);
     } else if (part.isWhole() && fitsOneCommand(part)) {
       add(part);
     } else {
@@ -128,11 +106,9 @@ final class KeyLoader implements KeySink {
   }
 
   private boolean fitsOneCommand(DumpedPart key) {
-    long pending = key.content() instanceof DumpedStream stream
-        ? stream.groups().stream().mapToLong(group -> group.pending().size() + group.consumers().size()).sum()
-        : 0;
+    long pending = SmallKey.pending(key);
     return key.type() == ValueType.STRING
-        || (pending < BATCH_ELEMENTS && key.bytes() + 64 * (key.count() + pending) < cluster.maxBytes() / 2);
+        || (pending < SortedRun.BATCH_RECORDS && key.bytes() + 64 * (key.count() + pending) < cluster.maxBytes() / 2);
   }
 
   @Override
@@ -157,107 +133,26 @@ final class KeyLoader implements KeySink {
 
   /** Returns when the cluster has all keys that were passed. */
   void flush() {
-    send();
-    settleAll();
-    counts.written.add(strings.write());
-  }
-
-  private void settleAll() {
-    while (!sent.isEmpty()) {
-      settle(sent.remove());
-    }
+    small.flush();
   }
 
   private void save(String reached) {
     if (!reached.isEmpty()) {
       state.put(name + ".place", reached);
-      savedNanos = SystemClock.nanos();
     }
   }
-
-  private void addString(DumpedPart key) {
-    if (strings.bytes() > rules.stringBytes) {
-      flush();
-      save(place);
-    }
-    placeBeforeStrings = strings.isEmpty() ? place : placeBeforeStrings;
-    strings.add(key);
-  }
-
-  // ---- small keys
 
   private void add(DumpedPart key) {
-    int times = rules.yields.getAsBoolean() ? ClientCourtesy.TIMES_SMALLER : 1;
-    if (!batch.isEmpty() && (batch.getFirst().head().database() != key.head().database()
-        || batch.size() * times >= BATCH_KEYS || batchElements * times >= BATCH_ELEMENTS
-        || (batchBytes + key.bytes()) * times > BATCH_BYTES)) {
-      paced(this::send);
+    if (small.isFull()) {
+      var reached = place;
+      small.startWriting(() -> save(reached));
     }
-    batch.add(key);
-    batchBytes += key.bytes() + key.head().name().size();
-    batchElements += key.count();
+    small.add(key);
   }
 
-  /** Follows the rules of {@link ClientCourtesy}. */
-  private void paced(Runnable request) {
-    long startNanos = SystemClock.nanos();
-    request.run();
-    if (rules.yields.getAsBoolean()) {
-      settleAll();
-      LockSupport.parkNanos(SystemClock.nanos() - startNanos);
-    }
-  }
-
-  private void send() {
-    if (batch.isEmpty()) {
-      return;
-    }
-    var commands = batch.stream().map(key -> ClusterAccess.command(command(key, rules.replaces))).toList();
-    sent.add(new Sent(batch, cluster.client(batch.getFirst().head().database()).transaction(commands),
-        strings.isEmpty() ? place : placeBeforeStrings));
-    batch = new ArrayList<>();
-    batchBytes = 0;
-    batchElements = 0;
-    if (sent.size() >= BATCHES_AT_ONCE) {
-      settle(sent.remove());
-    }
-  }
-
-  private static List<Bytes> command(DumpedPart key, boolean replaces) {
-    var head = key.head();
-    var command = new ArrayList<Bytes>();
-    if (key.content() instanceof DumpPayload.Content.Value value) {
-      command.addAll(words("SET", head.name(), value.bytes()));
-      command.addAll(head.expiresAtMillis() == 0 ? List.of() : words("PXAT", head.expiresAtMillis()));
-      command.addAll(replaces ? List.of() : words("NX"));
-    } else {
-      command.addAll(words("RESTORE", head.name(), head.expiresAtMillis(), key.payload(), "ABSTTL"));
-      command.addAll(replaces ? words("REPLACE") : List.of());
-    }
-    return command;
-  }
-
-  private void settle(Sent done) {
-    var replies = ClusterAccess.await(done.replies).iterator();
-    var existing = new ArrayList<KeyDigest>();
-    for (var key : done.keys) {
-      var reply = ClusterAccess.value(replies.next());
-      if (reply.equals(RespValue.NIL) || Answers.isError(reply, "BUSYKEY")) {
-        existing.add(KeyDigest.of(key));
-      } else if (reply instanceof RespValue.Error error) {
-        report.skip(key.head(), error.text());
-      } else {
-        counts.written.increment();
-      }
-    }
-    compare(existing);
-    if (SystemClock.nanos() - savedNanos > SAVE_NANOS) {
-      save(done.place);
-    }
-  }
-
-  private void compare(List<KeyDigest> existing) {
-    KeyDigest.compare(existing, present, millis -> millis, (head, difference) -> {
+  /** Counts the keys that the cluster has with the same content, and skips the others. */
+  static void compare(List<KeyDigest> existing, KeyServer server, Counts counts, TransferReport report) {
+    KeyDigest.compare(existing, new KeyScanner(server, Integer.MAX_VALUE), millis -> millis, (head, difference) -> {
       if (difference.isEmpty()) {
         counts.present.increment();
       } else {
@@ -287,19 +182,20 @@ final class KeyLoader implements KeySink {
 
   private void onFurther(DumpedPart part) {
     if (large != null) {
-      paced(() -> {
-        large.add(part);
-        if (part.isLast() || rules.yields.getAsBoolean()) {
-          large.await();
-        }
-      });
+      long startNanos = SystemClock.nanos();
+      boolean yields = rules.yields.getAsBoolean();
+      large.add(part);
+      if (part.isLast() || yields) {
+        large.await();
+      }
+      LockSupport.parkNanos(yields ? SystemClock.nanos() - startNanos : 0);
       counts.written.add(part.isLast() ? 1 : 0);
       if (part.isLast()) {
         save(place);
       }
     } else if (compared != null) {
       compared.add(part);
-      compare(part.isLast() ? List.of(compared) : List.of());
+      compare(part.isLast() ? List.of(compared) : List.of(), server, counts, report);
     }
     if (part.isLast()) {
       large = null;
