@@ -1,7 +1,7 @@
 package dev.torc.cli;
 
 import dev.torc.cli.remote.TargetOptions;
-import dev.torc.cli.transfer.BackupCopies;
+import dev.torc.cli.transfer.export.BackupCopies;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.Restore;

@@ -79,8 +79,9 @@ record Architecture(String root) {
               List.of("console"), List.of("http"), List.of("start", "metrics"),
               List.of(""))),
       Map.entry("cli",
-          List.of(List.of("ring"), List.of("local"), List.of("remote"), List.of("node"), List.of("transfer"),
-              List.of(""))));
+          List.of(List.of("ring"), List.of("local"), List.of("remote"), List.of("node"), List.of("transfer.context"),
+              List.of("transfer.source"), List.of("transfer.export"), List.of("transfer.load"),
+              List.of("transfer.replay"), List.of("transfer"), List.of(""))));
 
   /** A growing array of bytes, the byte orders, a checksum and a hash. They are allowed, whatever their packages. */
   private static final List<String> PURE_CLASSES = List.of("java.io.ByteArrayOutputStream", "java.nio.ByteOrder",

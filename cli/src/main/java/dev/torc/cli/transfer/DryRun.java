@@ -1,5 +1,9 @@
 package dev.torc.cli.transfer;
 
+import dev.torc.cli.transfer.context.ClusterAccess;
+import dev.torc.cli.transfer.context.KeySelection;
+import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.cli.transfer.source.KeySource;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.rdb.DumpedPart;

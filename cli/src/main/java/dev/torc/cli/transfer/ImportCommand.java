@@ -3,6 +3,19 @@ package dev.torc.cli.transfer;
 import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.cli.remote.TargetOptions;
+import dev.torc.cli.transfer.context.ClusterAccess;
+import dev.torc.cli.transfer.context.ImportContext;
+import dev.torc.cli.transfer.context.ImportState;
+import dev.torc.cli.transfer.context.KeySelection;
+import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.cli.transfer.export.BackupCopies;
+import dev.torc.cli.transfer.export.BackupNode;
+import dev.torc.cli.transfer.export.UnpackedBackup;
+import dev.torc.cli.transfer.load.SiblingLoad;
+import dev.torc.cli.transfer.source.FileSource;
+import dev.torc.cli.transfer.source.KeySource;
+import dev.torc.cli.transfer.source.RedisSource;
+import dev.torc.cli.transfer.source.SourceFiles;
 import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.TransferException;
@@ -164,7 +177,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   /** It first removes what an interrupted run has left. */
   private void unpack(UnpackedBackup to, KeySelection selection, TransferReport report) {
-    UnpackedBackup.deleteExceptDownload(to.directory());
+    ImportState.deleteExceptDownload(to.directory());
     var scratch = to.directory();
     try (var copies = BackupCopies.of(List.of(source), backup, targets, scratch, line -> report.say("%s", line));
         var restored = BackupNode.start(copies.directories(), scratch, starter, report)) {

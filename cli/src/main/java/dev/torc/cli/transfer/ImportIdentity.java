@@ -1,5 +1,12 @@
 package dev.torc.cli.transfer;
 
+import dev.torc.cli.transfer.context.ImportContext;
+import dev.torc.cli.transfer.context.ImportState;
+import dev.torc.cli.transfer.replay.HeldExpiries;
+import dev.torc.cli.transfer.replay.Replay;
+import dev.torc.cli.transfer.source.FileSource;
+import dev.torc.cli.transfer.source.RedisSource;
+import dev.torc.cli.transfer.source.ReplicaLink;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.TransferException;
 import java.util.HashMap;
@@ -15,7 +22,6 @@ import java.util.stream.Collectors;
  * replication history, and a file the same checksum.
  */
 record ImportIdentity(ImportContext context) {
-  static final String ID = "id";
   private static final String OF = "import";
   private static final String CLUSTER = "cluster";
   private static final String BACKUP = "backup";
@@ -77,7 +83,7 @@ record ImportIdentity(ImportContext context) {
     if (isNew()) {
       context.state().put(Map.of(
           OF, source + INTO + cluster.seed().host() + ":" + cluster.seed().port() + (follows ? FOLLOWS : ""),
-          ID, UUID.randomUUID().toString(), CLUSTER, cluster.id(), SELECTION, selection,
+          ImportState.ID, UUID.randomUUID().toString(), CLUSTER, cluster.id(), SELECTION, selection,
           EMPTY, Boolean.toString(cluster.keys() == 0)));
     } else if (!isSameSource.test(former.substring(0, former.lastIndexOf(INTO))) || former.endsWith(FOLLOWS) != follows
         || !saved(SELECTION).equals(selection)) {

@@ -1,5 +1,22 @@
 package dev.torc.cli.transfer;
 
+import dev.torc.cli.transfer.context.ClientCourtesy;
+import dev.torc.cli.transfer.context.ClusterAccess;
+import dev.torc.cli.transfer.context.ImportContext;
+import dev.torc.cli.transfer.context.ImportState;
+import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.cli.transfer.export.UnpackedBackup;
+import dev.torc.cli.transfer.load.KeyLoader;
+import dev.torc.cli.transfer.load.SiblingLoad;
+import dev.torc.cli.transfer.replay.FileReplay;
+import dev.torc.cli.transfer.replay.Follower;
+import dev.torc.cli.transfer.replay.FormerKeys;
+import dev.torc.cli.transfer.replay.HeldExpiries;
+import dev.torc.cli.transfer.source.FileSource;
+import dev.torc.cli.transfer.source.RedisSource;
+import dev.torc.cli.transfer.source.ReplicaLink;
+import dev.torc.cli.transfer.source.SourceFiles;
+import dev.torc.cli.transfer.source.SourceScan;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
@@ -63,7 +80,7 @@ final class ImportRun {
       state.put(COMPLETE, hasCommands ? SNAPSHOT : ALL);
     }
     if (isAt(SNAPSHOT)) {
-      file.replay(context, new HeldExpiries(context));
+      new FileReplay(file).run(context, new HeldExpiries(context));
       state.put(COMPLETE, COMMANDS);
     }
     warnOfOtherKeys();
@@ -193,8 +210,9 @@ final class ImportRun {
     }
     var elements = report.begin("importing", "strings and elements",
         context.selection().toString().isEmpty() ? files.stream().mapToLong(FileSource::elements).sum() : -1);
-    loadEach(files.size(), hasCommands, new KeyLoader.Counts(elements, true), (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
-        context.selection(), new FilePlaces(loader, elements)));
+    loadEach(files.size(), hasCommands, new KeyLoader.Counts(elements, true),
+        (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
+            context.selection(), new FilePlaces(loader, elements)));
   }
 
   private void scan(List<RedisSource.Shard> shards, boolean shouldFollow) {

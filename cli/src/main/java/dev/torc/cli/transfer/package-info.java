@@ -1,6 +1,5 @@
 /**
- * The commands that move data in from Redis and out again. They are clients of the cluster, and send it ordinary
- * commands. Read {@link dev.torc.cli.transfer.ImportRun}, {@link dev.torc.cli.transfer.KeyLoader} and
- * {@link dev.torc.cli.transfer.Replay} first.
+ * The command that imports data, and the order of its steps. It is a client of the cluster, and sends it ordinary
+ * commands. Read {@link dev.torc.cli.transfer.ImportRun} and {@link dev.torc.cli.transfer.ImportIdentity} first.
  */
 package dev.torc.cli.transfer;

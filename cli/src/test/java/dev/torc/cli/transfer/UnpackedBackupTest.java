@@ -2,6 +2,7 @@ package dev.torc.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DirectoryTree;
 import java.io.IOException;

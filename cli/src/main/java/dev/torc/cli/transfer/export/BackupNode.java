@@ -1,0 +1,93 @@
+package dev.torc.cli.transfer.export;
+
+import dev.torc.cli.node.NodeStarter;
+import dev.torc.cli.node.RehearseCommand;
+import dev.torc.cli.ring.Login;
+import dev.torc.cli.ring.NodeQuery;
+import dev.torc.cli.transfer.context.ClusterAccess;
+import dev.torc.cli.transfer.context.KeySelection;
+import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.engine.config.EngineException;
+import dev.torc.engine.files.DirectoryTree;
+import dev.torc.protocol.binary.MalformedException;
+import dev.torc.verticles.Restore;
+import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.config.Seed;
+import dev.torc.verticles.transfer.TransferException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A backup that is restored into one temporary node in this process, so that commands can read it. */
+public final class BackupNode implements AutoCloseable {
+  private static final String HOST = "127.0.0.1";
+  private static final int TIMEOUT_MILLIS = 5_000;
+
+  private final Path directory;
+  private final int[] ports;
+  private NodeStarter.RunningNode node;
+
+  private BackupNode(Path directory, int[] ports) {
+    this.directory = directory;
+    this.ports = ports;
+  }
+
+  /** @param scratch has room for one copy of the data */
+  public static BackupNode start(List<Path> copies, Path scratch, NodeStarter starter, TransferReport report)
+      throws IOException {
+    var backup = new BackupNode(Files.createTempDirectory(Files.createDirectories(scratch), "export-"),
+        RehearseCommand.freePorts(3));
+    try {
+      report.say("Restoring the backup into %s.", backup.directory);
+      var restored = new Restore(copies, List.of(new Seed(HOST, backup.ports[0], backup.ports[1])), backup.directory,
+          false).run().getFirst();
+      backup.node = starter.start(backup.config(restored.directory())).await();
+      return backup;
+    } catch (EngineException | MalformedException failed) {
+      throw new TransferException(failed.getMessage(), failed);
+    } finally {
+      if (backup.node == null) {
+        backup.close();
+      }
+    }
+  }
+
+  private NodeConfig config(Path data) {
+    var keys = new HashMap<>(Map.of("torc.name", "n1", "torc.data", data.toString(), "torc.client.port", "" + ports[0],
+        "torc.peer.port", "" + ports[1], "torc.http.port", "" + ports[2], "torc.client.cluster-port", "off",
+        "torc.request.timeout", "1m", "torc.engine.low-space", "0", "torc.client.stop-delay", "0",
+        "torc.log.level", "warn"));
+    keys.put("torc.sentinel.port", "off");
+    return NodeConfig.of(keys);
+  }
+
+  /** @param login of a user of the backup */
+  ClusterAccess access(Login login) {
+    return new ClusterAccess(new NodeQuery(HOST, ports[0], TIMEOUT_MILLIS, new Login(login.user(), login.password())));
+  }
+
+  /** Writes the selected keys into files, which outlast this node. */
+  public void export(UnpackedBackup to, KeySelection selection, Login login, TransferReport report) throws IOException {
+    try (var cluster = access(login)) {
+      ExportCommand.write(cluster, selection::includes, to.keys(), report);
+      to.siblings().write(out -> KeySiblings.scan(cluster.connect(), selection::includes, report, found -> {
+        found.hiddenType().ifPresent(type -> report.problem("skipped a sibling of " + found.siblings().place().key()
+            + ": it is a " + type + " behind a later write. Only a restore keeps it"));
+        if (found.siblings().hiddenValues() > 0) {
+          out.accept(found.siblings());
+        }
+      }).ifPresent(error -> report.problem("skipped all siblings: " + error)));
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (node != null) {
+      node.stop().await();
+    }
+    DirectoryTree.delete(directory);
+  }
+}

@@ -1,0 +1,113 @@
+package dev.torc.cli.transfer.export;
+
+import dev.torc.cli.node.NodeStarter;
+import dev.torc.cli.remote.AskedNode;
+import dev.torc.cli.transfer.context.ClusterAccess;
+import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.cluster.key.Key;
+import dev.torc.engine.files.SyncedFile;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.transfer.RdbExport;
+import dev.torc.verticles.transfer.TransferException;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiPredicate;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Writes the keys and functions of the cluster, or of a backup, as an RDB file. */
+@Command(name = "export", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Writes an RDB file that redis-server loads, from a running cluster or from a backup.", footer = {
+        "",
+        "A running cluster is read key by key. For the state of one moment, stop the writers or export a backup.",
+        "The exit code is 0 if nothing is missing, 2 if keys were skipped, and 1 after an error."})
+public final class ExportCommand implements Callable<Integer> {
+  private final NodeStarter starter;
+
+  @Spec
+  private CommandSpec spec;
+
+  @Parameters(index = "0", paramLabel = "FILE", description = "The new file.")
+  private Path file;
+
+  @Parameters(index = "1..*", paramLabel = "COPY",
+      description = "To export a backup: the directories that torc backup made, one of each node.")
+  private List<Path> copies = List.of();
+
+  @Mixin
+  private AskedNode node;
+
+  public ExportCommand(NodeStarter starter) {
+    this.starter = starter;
+  }
+
+  @Override
+  public Integer call() {
+    var directory = file.toAbsolutePath().getParent();
+    if (Files.exists(file) || !Files.isDirectory(directory)) {
+      throw new ConfigException("FILE", file, "a new file in a directory that exists");
+    }
+    try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr());
+        var backup = copies.isEmpty() ? null : BackupNode.start(copies, directory, starter, report);
+        var cluster = backup == null ? ClusterAccess.of(node) : backup.access(node.login())) {
+      write(cluster, (database, name) -> true, file, report);
+      countSiblings(cluster, report);
+      return report.exitCode();
+    } catch (IOException | UncheckedIOException failed) {
+      throw new TransferException(file + " cannot be written: " + failed.getMessage(), failed);
+    }
+  }
+
+  private static void countSiblings(ClusterAccess cluster, TransferReport report) {
+    var values = new AtomicLong();
+    var example = new AtomicReference<DumpedPart.Head>();
+    var error = KeySiblings.scan(cluster.connect(), (database, name) -> true, report, found -> {
+      values.addAndGet(found.siblings().hiddenValues() + (found.hiddenType().isPresent() ? 1 : 0));
+      example.set(found.siblings().place().key());
+    });
+    var why = ". An RDB file holds only the latest value of a key or field. A backup keeps all";
+    if (error.isPresent()) {
+      report.warn("the file may lack siblings, which the cluster does not list (" + error.get() + ")" + why);
+    } else if (values.get() > 0) {
+      report
+          .warn(TransferReport.text("the file lacks %,d siblings, such as of %s%s", values.get(), example.get(), why));
+    }
+  }
+
+  /** The file gets its name when it is complete. */
+  static void write(ClusterAccess cluster, BiPredicate<Integer, Bytes> isWanted, Path file, TransferReport report)
+      throws IOException {
+    var directory = file.toAbsolutePath().getParent();
+    var unfinished = Files.createTempFile(directory, "export-", ".unfinished");
+    unfinished.toFile().deleteOnExit();
+    var keys = report.begin("exporting", "keys", cluster.keys());
+    boolean hasFieldExpiries;
+    try (var out = new BufferedOutputStream(Files.newOutputStream(unfinished), 1 << 16)) {
+      hasFieldExpiries = RdbExport.write(cluster.connect(), Key.DATABASES, isWanted, directory, bytes -> {
+        try {
+          out.write(bytes);
+        } catch (IOException failed) {
+          throw new UncheckedIOException(failed);
+        }
+      }, keys, report::skip);
+    }
+    SyncedFile.sync(unfinished);
+    Files.move(unfinished, file);
+    report.end("Exported %,d keys to %s, %,d bytes.", keys.get(), file, Files.size(file));
+    if (hasFieldExpiries) {
+      report.warn("fields of hashes expire, so only Redis 7.4 and later load the file");
+    }
+  }
+}
