@@ -2,6 +2,7 @@ package dev.torc.engine;
 
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
@@ -46,6 +47,12 @@ public record StepBatch(List<StoreStep> steps, long bytes, boolean isBackground,
       case SlotStep.OnSlot slot -> false;
       default -> true;
     };
+  }
+
+  /** Whether the cache may answer the first step. A shard that holds writes back lends no dot for further ones. */
+  boolean mayBeginInCache(boolean holdsWrites) {
+    var first = EpochStep.within(steps.getFirst());
+    return !isBackground && (isReadOnly(first) || (first instanceof LendStep && !holdsWrites));
   }
 
   /** The remaining batch after its first steps are answered. */

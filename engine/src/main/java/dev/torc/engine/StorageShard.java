@@ -181,7 +181,7 @@ public final class StorageShard {
 
   /** The answers to the first steps that the calling thread can perform. No step passes one that waits. */
   private List<StoreAnswer> performCached(StepBatch batch) {
-    if (batch.isBackground() || !StepBatch.isReadOnly(batch.steps().getFirst()) || !parked.get() || !inUse.tryLock()) {
+    if (!batch.mayBeginInCache(holdsWrites()) || !parked.get() || !inUse.tryLock()) {
       return List.of();
     }
     try {

@@ -12,8 +12,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
+import dev.torc.cluster.storage.StoreAnswer.Lent;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
@@ -114,6 +116,22 @@ class RestartTest {
       assertThat(write(store, "new", "v").dot().hlc()).isGreaterThan(last);
       var muchLater = new Moment(0, NOW.wallMillis() + 9_900);
       assertThat(store.clock().isTooFarAhead(store.clock().last(), muchLater)).isFalse();
+    }
+  }
+
+  @Test
+  void theClockBeginsAboveAllDotsThatTheCacheHasLent() {
+    List<StoreStep> lend = List.of(new LendStep(Key.of(Bytes.of("a")), 0));
+    var lent = new ArrayList<Long>();
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 1);
+      write(store, "a", "v");
+      for (int i = 0; i < 10; i++) {
+        store.performCached(lend, NOW.plus(i * 300L)).forEach(it -> lent.add(((Lent) it).dot().hlc()));
+      }
+    }
+    try (var database = Scratch.database(directory, BOOT)) {
+      assertThat(lent).isNotEmpty().allMatch(hlc -> hlc <= database.incarnation().clockFloor());
     }
   }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
@@ -70,16 +71,18 @@ class StorageShardTest {
     try (var engine = RocksEngine.open(Scratch.config(directory), host)) {
       var shard = engine.shards().getFirst();
       answer(shard, List.of(put("a", "1")));
-      while (!reader(shard, "a").equals(Thread.currentThread())) {
-        Thread.yield();
+      for (var step : List.of(fetch("a"), new LendStep(Key.of(Bytes.of("new")), 0))) {
+        while (!reader(shard, step).equals(Thread.currentThread())) {
+          Thread.yield();
+        }
       }
-      assertThat(reader(shard, "absent")).isNotEqualTo(Thread.currentThread());
+      assertThat(reader(shard, fetch("absent"))).isNotEqualTo(Thread.currentThread());
     }
   }
 
-  private static Thread reader(StorageShard shard, String key) throws Exception {
+  private static Thread reader(StorageShard shard, StoreStep step) throws Exception {
     var thread = new CompletableFuture<Thread>();
-    shard.submit(new StepBatch(List.of(fetch(key)), answers -> thread.complete(Thread.currentThread())));
+    shard.submit(new StepBatch(List.of(step), answers -> thread.complete(Thread.currentThread())));
     return thread.get(60, TimeUnit.SECONDS);
   }
 

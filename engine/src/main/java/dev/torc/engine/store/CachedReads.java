@@ -1,27 +1,37 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
-/** Answers reads whose records are all in the cache. Such a read never waits for the disk. */
+/**
+ * Answers reads whose records are all in the cache. Such a read never waits for the disk. A {@link LendStep} is one
+ * too, unless its dot needs a new {@link ClockLease}.
+ */
 final class CachedReads {
   private final HotRecords hot;
   private final StepContext context;
   private final Listings listings;
   private final StoreMeters meters;
+  private final BooleanSupplier mayLend;
 
-  CachedReads(HotRecords hot, StepContext context, Listings listings, StoreMeters meters) {
+  /** @param mayLend whether the disk takes values, and its lease covers the last reading of the clock */
+  CachedReads(HotRecords hot, StepContext context, Listings listings, StoreMeters meters, BooleanSupplier mayLend) {
+    this.mayLend = mayLend;
     this.listings = listings;
     this.hot = hot;
     this.context = context;
@@ -50,8 +60,20 @@ final class CachedReads {
       case StoreStep.Fetch fetch -> answer(fetch);
       case StoreStep.FetchPage fetch -> answer(fetch);
       case StoreStep.Look look -> listings.lookCached(look, context);
+      case LendStep lend -> answer(lend);
       default -> null;
     };
+  }
+
+  /** The step moves the clock, so the lease is tested after it. A dot that is not handed out leaves only a gap. */
+  private StoreAnswer answer(LendStep lend) {
+    var record = hot.mayHave(lend.key()) ? hot.record(lend.key()) : StoredRecord.EMPTY;
+    var answer = record == null ? null : lend.apply(record, context).answer();
+    if (answer == null || !mayLend.getAsBoolean()) {
+      return null;
+    }
+    meters.hotHits.add(hot.hits(1));
+    return answer;
   }
 
   private StoreAnswer answer(StoreStep.Fetch fetch) {

@@ -105,7 +105,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.slotRun = new SlotRun(database, actors);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());
     this.listings = new Listings(database, hot, collections, meters, answered.limitBytes());
-    this.cached = new CachedReads(hot, this, listings, meters);
+    this.cached = new CachedReads(hot, this, listings, meters,
+        () -> database.refusal() == null && !commit.exceedsLease());
     this.sweeps = new ExpiryRun(expiry, collections, run, meters);
   }
 
