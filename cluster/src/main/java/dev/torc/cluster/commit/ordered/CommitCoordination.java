@@ -75,7 +75,7 @@ final class CommitCoordination extends Coordination {
     this.draft = draft;
     this.header = header;
     this.executor = executor;
-    this.votes = new Votes(draft.quorums);
+    this.votes = new Votes(draft.quorums());
     header.voters().forEach(votes::onAsked);
     refusals.forEach(votes::onAnswer);
   }

@@ -13,6 +13,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,12 +40,15 @@ final class Draft {
   private final List<Place> placeOf = new ArrayList<>();
   /** In place of keys and parts, if the batch is large. */
   final List<Piece> pieces;
-  /** Enough of the places to decide on majorities. A large batch has thousands with the same replicas. */
-  final List<Place> quorums;
+  /** Null until they are needed. */
+  private List<Place> quorums;
   final List<NodeId> replicas;
 
   /** Those that the replicas keep. They are added when the votes begin. */
   final List<KeptReply> replies = new ArrayList<>();
+  /** Whether it may be combined with other drafts. */
+  boolean isShared = true;
+
   long bytes;
 
   /** What its executor counts for it, until the votes have ended. */
@@ -58,6 +62,7 @@ final class Draft {
     for (var job : jobs) {
       anchor = Math.min(anchor, job.id().request.anchor());
       bytes += job.reply().size();
+      isShared &= job.id().sharesBatch();
     }
     var distinct = new LinkedHashSet<Place>();
     for (var key : keys) {
@@ -72,8 +77,18 @@ final class Draft {
     for (int i = 0; i < places.size() && !places.getFirst().nodes().contains(self); i++) {
       Collections.swap(places, 0, i);
     }
-    quorums = pieces.isEmpty() ? places : group.packed().quorums();
-    replicas = BatchHeader.replicas(quorums);
+    quorums = pieces.isEmpty() ? null : group.packed().quorums();
+    replicas = BatchHeader.replicas(pieces.isEmpty() ? places : quorums);
+  }
+
+  /** One place for each list of replicas, which is enough to decide on majorities. No draft is added afterwards. */
+  List<Place> quorums() {
+    if (quorums == null) {
+      var byNodes = new LinkedHashMap<PreferenceList, Place>();
+      places.forEach(place -> byNodes.putIfAbsent(place.nodes(), place));
+      quorums = List.copyOf(byNodes.values());
+    }
+    return quorums;
   }
 
   /** Whether it needs locks and a sync. Otherwise a check is enough. */
@@ -106,7 +121,7 @@ final class Draft {
   }
 
   boolean hasMajorities(Predicate<NodeId> among) {
-    return quorums.stream().allMatch(place -> place.hasMajority(among));
+    return quorums().stream().allMatch(place -> place.hasMajority(among));
   }
 
   /** Whether a request of a committed batch waits for further replicas. */

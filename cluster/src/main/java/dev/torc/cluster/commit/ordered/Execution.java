@@ -76,6 +76,9 @@ final class Execution extends CompositeCoordination {
   /** Whether a batch with it has failed for a reason of a voter, and not of a key. */
   boolean lackedVotes;
 
+  /** Whether its last batch has failed only for the keys of other requests. */
+  boolean lostForOthers;
+
   /** Whether it shares no batch. A full disk may take its writes, and refuse those of the others. */
   boolean runsAlone;
 
@@ -136,6 +139,11 @@ final class Execution extends CompositeCoordination {
   /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
   boolean needsBatch() {
     return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
+  }
+
+  /** Whether it shares its next batch with requests for other keys. They can cost it two attempts at most. */
+  boolean sharesBatch() {
+    return failures == 0 || (failures == 1 && lostForOthers);
   }
 
   /** Whether it may spoil the run of a long request. */

@@ -49,7 +49,7 @@ import java.util.stream.Stream;
  *
  * <p>
  * <b>Requests without a common key</b> are independent. Those with the same replicas still share a batch at first,
- * because that costs less. If it fails, each group tries alone.
+ * because that costs less. If it fails for some keys, the other groups share one more. Otherwise each tries alone.
  *
  * <p>
  * <b>A long request</b> leaves its round, and runs on another thread: {@link LongRequests}.
@@ -599,8 +599,8 @@ public final class Executor {
   }
 
   private static void combine(Draft draft, List<Draft> drafts) {
-    for (var other : draft.failures() == 0 ? drafts : List.<Draft>of()) {
-      if (other.bytes + draft.bytes < MOST_COMBINED_BYTES && other.failures() == 0
+    for (var other : draft.isShared ? drafts : List.<Draft>of()) {
+      if (other.bytes + draft.bytes < MOST_COMBINED_BYTES && other.isShared
           && other.needsBatch() == draft.needsBatch() && other.replicas.size() == draft.replicas.size()
           && other.replicas.containsAll(draft.replicas)) {
         other.add(draft);

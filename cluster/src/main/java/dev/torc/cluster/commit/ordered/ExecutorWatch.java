@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * Finds out whether the node to which a request was sent still works on it. A request may take long for many reasons.
- * So a late one asks the node's ledger, and only a node that answers nothing counts as silent.
+ * So a late one asks the node's ledger, and only a node that answers nothing counts as silent. Answers to other
+ * requests replace the question, so a saturated executor gets no further work from those that wait.
  */
 final class ExecutorWatch {
   /** A node that has not answered for so long, beyond its round trip, is passed over. */
@@ -56,6 +57,10 @@ final class ExecutorWatch {
     }
     if (isOverdue(context) && !(Routes.lags(anchor, context) && Routes.isHeard(executor, context))) {
       return true;
+    }
+    if (!isProbing) {
+      long answeredMillis = now - context.estimates().sinceOrderedAnswerMillis(executor, context.now());
+      probeMillis = Math.max(probeMillis, answeredMillis + SILENT_MILLIS / 2);
     }
     if (!isProbing && now >= probeMillis) {
       isProbing = true;

@@ -130,6 +130,7 @@ final class Retries {
   /** Whether the request goes to another executor, or waits here before it runs again. */
   private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
     var own = votes.conflicts.stream().filter(conflict -> execution.isAside || keys.contains(conflict.key())).toList();
+    execution.lostForOthers = own.isEmpty() && !votes.conflicts.isEmpty() && votes.failure.isEmpty();
     if (own.stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG)) {
       if (execution.isAside) {
         execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
