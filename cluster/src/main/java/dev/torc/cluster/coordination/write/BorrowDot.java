@@ -11,10 +11,8 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import java.util.Collections;
-import java.util.Comparator;
+import dev.torc.cluster.version.VersionVector;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * A plain write supersedes all that came before. So it needs only a dot and a version from its replicas
@@ -27,8 +25,11 @@ final class BorrowDot extends AskLenders {
 
   private final Request.Write write;
 
-  /** By the place in the preference list. */
-  private final TreeMap<Integer, StoreAnswer.Lent> lent = new TreeMap<>();
+  /** By the place in the preference list; null for a replica that has not lent. */
+  private final StoreAnswer.Lent[] lent = new StoreAnswer.Lent[replicas.size()];
+  /** Null until a replica has lent. */
+  private StoreAnswer.Lent greatest;
+  private VersionVector allPasts = VersionVector.EMPTY;
 
   BorrowDot(Request.Write write, ReplyTarget target, EventContext context) {
     super(write, write.level(), target, context);
@@ -43,7 +44,9 @@ final class BorrowDot extends AskLenders {
   @Override
   boolean take(NodeId replica, StoreAnswer content, EventContext context) {
     if (content instanceof StoreAnswer.Lent it) {
-      lent.put(replicas.indexOf(replica), it);
+      lent[replicas.indexOf(replica)] = it;
+      greatest = greatest == null || it.dot().compareTo(greatest.dot()) > 0 ? it : greatest;
+      allPasts = allPasts.merge(it.past());
     } else if (content.equals(LendStep.NEEDS_PUT)) {
       giveUp(NEEDS_RECORD, context);
     }
@@ -52,7 +55,7 @@ final class BorrowDot extends AskLenders {
 
   @Override
   boolean hasLent() {
-    return !lent.isEmpty();
+    return greatest != null;
   }
 
   @Override
@@ -71,8 +74,11 @@ final class BorrowDot extends AskLenders {
 
   /** The first replica that is not behind, so that the version vector has few actors. Otherwise the greatest dot. */
   private StoreAnswer.Lent chosen() {
-    return lent.values().stream()
-        .filter(one -> lent.values().stream().allMatch(other -> one.past().covers(other.past())))
-        .findFirst().orElseGet(() -> Collections.max(lent.values(), Comparator.comparing(StoreAnswer.Lent::dot)));
+    for (var it : lent) {
+      if (it != null && it.past().covers(allPasts)) {
+        return it;
+      }
+    }
+    return greatest;
   }
 }

@@ -149,7 +149,9 @@ public final class BorrowedWrites {
       do {
         running.add(later.poll());
       } while (joins(later.peek(), context) && later.peek().write.isPlain());
-      putBack(Request.Write.replaceable(running.stream().map(Waiting::write).toList(), context.now().wallMillis()));
+      if (running.size() > 1) {
+        putBack(Request.Write.replaceable(running.stream().map(Waiting::write).toList(), context.now().wallMillis()));
+      }
       var last = running.getFirst().within(running.getLast().write, context);
       if (isContended.test(running.getLast().write, context)) {
         context.open(last.ordered(), new ReplyTarget.Part(this, ALL));
