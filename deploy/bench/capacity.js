@@ -1,13 +1,20 @@
-// What limits ordered commands besides their cost: the placement, single threads, the syncs of other keys, and Java's compiler.
+// What limits commands besides their cost: the placement, single threads, the syncs of other keys, and Java's compiler.
 'use strict';
 const fs = require('node:fs');
 const { Node, enterNamespace, settle } = require('./faults');
 const { findClients, redisBenchmark, workload } = require('./load');
-const { cpuMicros, nowSeconds, sum } = require('./processes');
+const { Failure, cpuMicros, nowSeconds, sum } = require('./processes');
 const { ask, freePorts, printHeading, start, startAll } = require('./servers');
 const { Table, inRounds } = require('./table');
 
-const CLIENTS_OF_A_NODE = 8;
+const WARM_UP_OF_A_NODE = 4_000;
+const VALUE = 'x'.repeat(100);
+const COMMANDS = {
+  set: ['SET', 's:__rand_int__', VALUE],
+  get: ['GET', 's:__rand_int__'],
+  hset: ['HSET', 'h:__rand_int__', 'f', VALUE],
+  transfer: ['EVAL', "redis.call('decr', KEYS[1]) return redis.call('incr', KEYS[2])", 2, 'a:__rand_int__', 'a:__rand_int__'],
+};
 const BUSIEST = 'busiest node, µs';
 const THREADS = { 'ledger %': 'torc-ledger', 'sync %': 'torc-sync', 'shard %': 'torc-shard', 'executor %': 'torc-executor',
   'event loop %': 'vert.x-event', 'any thread %': '' };
@@ -15,7 +22,10 @@ const THREADS = { 'ledger %': 'torc-ledger', 'sync %': 'torc-sync', 'shard %': '
  * The zones and the names of the clusters. Two clusters of three share nothing but the machine. So they show the best
  * result that six nodes can have on it.
  */
-const CLUSTERS = { 3: [1, 'torc3'], '6-in-zones': [3, 'torc6'], 6: [1, 'torc-ring6'], 'twice-3': [1, 'torc-a3', 'torc-b3'] };
+const CLUSTERS = {
+  3: [1, 'torc3'], '6-in-zones': [3, 'torc6'], 6: [1, 'torc-ring6'], 'twice-3': [1, 'torc-a3', 'torc-b3'],
+  former3: [1, 'former3'], 'former6-in-zones': [3, 'former6'],
+};
 
 /** Java may end a compiler's thread at any time. */
 function threadsWithoutCompiler(pid) {
@@ -32,41 +42,43 @@ function threadsWithoutCompiler(pid) {
 
 const microsWithoutCompiler = pid => sum(threadsWithoutCompiler(pid).map(thread => thread.micros));
 
-async function busiest(servers, test, clients, seconds) {
+/** Each node has enough clients to fill its batches, and they do not route. An error of a client ends the run. */
+async function busiest(servers, test, { requests, connections, keys }) {
+  const ports = servers.flatMap(server => server.ports);
   const times = () => servers.flatMap(server => server.pids).map(microsWithoutCompiler);
-  const before = times();
-  const loads = await Promise.all(servers.map(server => workload(server, test, seconds,
-    { CLIENTS: CLIENTS_OF_A_NODE * server.ports.length, ...clients === 'routing' && { ROUTING: 1 } })));
-  const [rate, errors] = ['ops/s', 'errors'].map(column => sum(loads.map(figures => figures[column])));
-  const spent = times().map((time, i) => (time - before[i]) / rate / seconds);
-  return { 'ops/s': rate, errors, 'all nodes, µs': sum(spent), [BUSIEST]: Math.max(...spent) };
+  const [before, begin] = [times(), nowSeconds()];
+  await Promise.all(ports.map(port =>
+    redisBenchmark({ port, requests: requests / ports.length, connections, keys }, COMMANDS[test])));
+  const spent = times().map((time, i) => (time - before[i]) / requests);
+  return { 'ops/s': requests / (nowSeconds() - begin), 'all nodes, µs': sum(spent), [BUSIEST]: Math.max(...spent) };
 }
 
 /**
- * The servers run one after the other. Twice the nodes compile twice as much, so they get twice the warm-ups. All use
- * only Java's quick compiler, because six nodes on few cores need many minutes for the other one.
+ * The clusters take turns, so that a change of the machine's speed reaches all. Each node gets as many requests to warm
+ * up. All use only Java's quick compiler, because so many nodes on few cores need many minutes for the other one.
  */
 async function scaleOut(options) {
-  findClients();
+  if (options.servers.some(name => name.startsWith('former'))
+    && !(options.former && fs.existsSync(`${options.former}/deploy/torc`))) {
+    throw new Failure(`--former = ${options.former || '(none)'} is not allowed; allowed: a checkout of Torc`, 2);
+  }
   process.env.TORC_JAVA_OPTS = `-XX:TieredStopAtLevel=1 ${process.env.TORC_JAVA_OPTS ?? ''}`;
   await printHeading(options);
-  const table = new Table();
-  for (const nodes of options.servers) {
+  const clusters = new Map(options.servers.map(nodes => [nodes, []]));
+  for (const [nodes, servers] of clusters) {
     const [zones, ...names] = CLUSTERS[nodes];
-    const servers = [];
     for (const name of names) {
       servers.push(await start(name, options, { torc: ['--zones', zones] }));
     }
-    const warmUps = options.warmUps * sum(servers.map(server => server.ports.length)) / 3;
-    await inRounds(table, { warmUps, rounds: options.rounds }, async rows => {
-      for (const test of options.tests) {
-        for (const clients of options.clients) {
-          rows.add({ test, clients, nodes }, await busiest(servers, test, clients, options.seconds));
-        }
-      }
-    });
-    await Promise.all(servers.map(server => server.down()));
   }
+  const table = await inRounds(new Table(), options, async (rows, isWarmUp) => {
+    for (const test of options.tests) {
+      for (const [nodes, servers] of clusters) {
+        const requests = isWarmUp ? WARM_UP_OF_A_NODE * sum(servers.map(server => server.ports.length)) : options.requests;
+        rows.add({ test, nodes }, await busiest(servers, test, { ...options, requests }));
+      }
+    }
+  });
   ['3', 'twice-3'].forEach(nodes => table.compare(BUSIEST, nodes, () => ({ nodes })));
   table.print();
 }
@@ -138,12 +150,13 @@ async function slowSync(options) {
   table.compare('mean µs', 'GET', () => ({ test: 'GET' })).print();
 }
 
-const choices = { servers: Object.keys(CLUSTERS), tests: ['session', 'plain-set'], clients: ['routing', 'fixed'] };
 module.exports = {
   'scale-out': {
-    about: 'the CPU time of the busiest of three and of six nodes for one operation',
-    ...choices,
-    options: { ...choices, rounds: 3, 'warm-ups': 1, seconds: 5 },
+    about: 'the CPU time of the busiest of three and of six nodes for one operation. Each node has all --connections',
+    servers: Object.keys(CLUSTERS),
+    tests: Object.keys(COMMANDS),
+    options: { servers: ['3', '6-in-zones', 'twice-3'], former: '', tests: Object.keys(COMMANDS), connections: 200,
+      requests: 36_000, keys: 1_000_000, rounds: 3, 'warm-ups': 1 },
     run: scaleOut,
   },
   'many-cores': {
