@@ -39,6 +39,8 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
   private final ReplicaOrder order;
   private final Quorum quorum;
   private int asked;
+  /** The places in the order, one bit each. */
+  private long failed;
   private boolean isLocked;
   private final long startedAt;
   private final boolean isIncrement;
@@ -131,6 +133,7 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
 
   @Override
   public final void onFailure(NodeId replica, Failure failure, EventContext context) {
+    failed |= 1L << order.indexOf(replica);
     quorum.onFailure(order.indexOf(replica));
     ask(1, context);
     goOn(context);
@@ -165,15 +168,14 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
     return level.countsHints();
   }
 
+  /** No hint counts for a replica that is only late. A forwarded write would wait for it too, and add to its load. */
   @Override
   public final void onSilence(EventContext context) {
-    long inTime = 0;
+    long awaited = 0;
     for (int i = 0; i < order.live(); i++) {
-      var replica = order.at(i);
-      boolean isLate = isOverdue(replica, startedAt, context) || givesUp(replica, startedAt, context);
-      inTime |= quorum.hasSucceeded(i) || !isLate ? 1L << i : 0;
+      awaited |= quorum.hasSucceeded(i) || !givesUp(order.at(i), startedAt, context) ? 1L << i : 0;
     }
-    if (!isLocked && (quorum.verdict() == Quorum.Verdict.REACHED || !quorum.isReachedBy(inTime))) {
+    if (!isLocked && (quorum.verdict() == Quorum.Verdict.REACHED || !quorum.isReachedBy(awaited & ~failed))) {
       giveUp(TOO_FEW, context);
     }
   }

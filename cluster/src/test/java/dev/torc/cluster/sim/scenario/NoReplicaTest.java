@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.LendStep;
@@ -50,6 +51,24 @@ class NoReplicaTest {
     schedule.cluster.node(replicas[0]).resume();
     schedule.pass(2_000);
     assertThat(schedule.call(schedule.connect(other).at(Level.ALL), "GET a")).containsExactly("$1 2");
+  }
+
+  /** The lenders are overloaded, but their links are lively. The first replica would be the only coordinator. */
+  @Test
+  void aSetWaitsForLateLendersAndIsNotForwarded() {
+    var forwards = schedule
+        .watch((node, it) -> it instanceof Effect.Send send && send.message() instanceof PeerMessage.Forward);
+    var dots = schedule.hold(LendStep.class, other);
+    var replies = schedule.pipe(schedule.connect(other), "SET a 1");
+    for (int i = 0; i < 10; i++) {
+      schedule.call(schedule.connect(other).at(Level.ALL), "GET a");
+      schedule.pass(100);
+    }
+    schedule.cluster.node(replicas[0]).pause();
+    dots.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly("+OK");
+    assertThat(forwards).isEmpty();
   }
 
   @Test
