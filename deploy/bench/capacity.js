@@ -42,20 +42,23 @@ function threadsWithoutCompiler(pid) {
 
 const microsWithoutCompiler = pid => sum(threadsWithoutCompiler(pid).map(thread => thread.micros));
 
-/** Each node has enough clients to fill its batches, and they do not route. An error of a client ends the run. */
+/** Each node has enough clients to fill its batches, and they do not route. They stop at their first error. */
 async function busiest(servers, test, { requests, connections, keys }) {
   const ports = servers.flatMap(server => server.ports);
   const times = () => servers.flatMap(server => server.pids).map(microsWithoutCompiler);
   const [before, begin] = [times(), nowSeconds()];
-  await Promise.all(ports.map(port =>
+  const runs = await Promise.allSettled(ports.map(port =>
     redisBenchmark({ port, requests: requests / ports.length, connections, keys }, COMMANDS[test])));
+  const failed = runs.filter(run => run.reason);
+  failed.forEach(run => console.error(run.reason.message));
   const spent = times().map((time, i) => (time - before[i]) / requests);
-  return { 'ops/s': requests / (nowSeconds() - begin), 'all nodes, µs': sum(spent), [BUSIEST]: Math.max(...spent) };
+  return { 'ops/s': requests / (nowSeconds() - begin), errors: failed.length, 'all nodes, µs': sum(spent),
+    [BUSIEST]: Math.max(...spent) };
 }
 
 /**
- * The clusters take turns, so that a change of the machine's speed reaches all. Each node gets as many requests to warm
- * up. All use only Java's quick compiler, because so many nodes on few cores need many minutes for the other one.
+ * The clusters run one after the other, because idle nodes need CPU time too. Each node gets as many requests to warm
+ * up. All use only Java's quick compiler, because six nodes on few cores need many minutes for the other one.
  */
 async function scaleOut(options) {
   if (options.servers.some(name => name.startsWith('former'))
@@ -64,21 +67,22 @@ async function scaleOut(options) {
   }
   process.env.TORC_JAVA_OPTS = `-XX:TieredStopAtLevel=1 ${process.env.TORC_JAVA_OPTS ?? ''}`;
   await printHeading(options);
-  const clusters = new Map(options.servers.map(nodes => [nodes, []]));
-  for (const [nodes, servers] of clusters) {
+  const table = new Table();
+  for (const nodes of new Set(options.servers)) {
     const [zones, ...names] = CLUSTERS[nodes];
+    const servers = [];
     for (const name of names) {
       servers.push(await start(name, options, { torc: ['--zones', zones] }));
     }
-  }
-  const table = await inRounds(new Table(), options, async (rows, isWarmUp) => {
-    for (const test of options.tests) {
-      for (const [nodes, servers] of clusters) {
-        const requests = isWarmUp ? WARM_UP_OF_A_NODE * sum(servers.map(server => server.ports.length)) : options.requests;
-        rows.add({ test, nodes }, await busiest(servers, test, { ...options, requests }));
+    const warmUp = { ...options, requests: WARM_UP_OF_A_NODE * sum(servers.map(server => server.ports.length)) };
+    await inRounds(table, options, async (rows, isWarmUp) => {
+      for (const test of options.tests) {
+        rows.add({ test, nodes }, await busiest(servers, test, isWarmUp ? warmUp : options));
       }
-    }
-  });
+    });
+    table.print(console.error);
+    await Promise.all(servers.map(server => server.down()));
+  }
   ['3', 'twice-3'].forEach(nodes => table.compare(BUSIEST, nodes, () => ({ nodes })));
   table.print();
 }
