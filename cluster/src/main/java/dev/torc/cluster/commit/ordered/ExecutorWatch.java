@@ -16,7 +16,7 @@ import java.util.List;
 final class ExecutorWatch {
   /** A node that has not answered for so long, beyond its round trip, is passed over. */
   static final long SILENT_MILLIS = 200;
-  /** While a question is open, the node is judged so often in that time. */
+  /** While a question is open or due, the node is judged so often in that time. */
   private static final int LOOKS = 16;
 
   private final Coordination request;
@@ -58,16 +58,13 @@ final class ExecutorWatch {
     if (isOverdue(context) && !(Routes.lags(anchor, context) && Routes.isHeard(executor, context))) {
       return true;
     }
-    if (!isProbing) {
-      long answeredMillis = now - context.estimates().sinceOrderedAnswerMillis(executor, context.now());
-      probeMillis = Math.max(probeMillis, answeredMillis + SILENT_MILLIS / 2);
-    }
-    if (!isProbing && now >= probeMillis) {
+    if (!isProbing && now >= probeMillis
+        && context.estimates().sinceOrderedAnswerMillis(executor, context.now()) >= SILENT_MILLIS / 2) {
       isProbing = true;
       probeMillis = now;
       context.ask(request, executor, new BatchStep.Await(List.of(), 0));
     }
-    lookAt(isProbing ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
+    lookAt(now >= probeMillis ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
     return false;
   }
 
