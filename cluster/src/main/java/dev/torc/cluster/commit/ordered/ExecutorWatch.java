@@ -10,12 +10,13 @@ import java.util.List;
 
 /**
  * Finds out whether the node to which a request was sent still works on it. A request may take long for many reasons.
- * So a late one asks the node's ledger, and only a node that answers nothing counts as silent.
+ * So a late one asks the node's ledger, and only a node that answers nothing counts as silent. Answers to other
+ * requests replace the question, so a saturated executor gets no further work from those that wait.
  */
 final class ExecutorWatch {
   /** A node that has not answered for so long, beyond its round trip, is passed over. */
   static final long SILENT_MILLIS = 200;
-  /** While a question is open, the node is judged so often in that time. */
+  /** While a question is open or due, the node is judged so often in that time. */
   private static final int LOOKS = 16;
 
   private final Coordination request;
@@ -57,12 +58,13 @@ final class ExecutorWatch {
     if (isOverdue(context) && !(Routes.lags(anchor, context) && Routes.isHeard(executor, context))) {
       return true;
     }
-    if (!isProbing && now >= probeMillis) {
+    if (!isProbing && now >= probeMillis
+        && context.estimates().sinceOrderedAnswerMillis(executor, context.now()) >= SILENT_MILLIS / 2) {
       isProbing = true;
       probeMillis = now;
       context.ask(request, executor, new BatchStep.Await(List.of(), 0));
     }
-    lookAt(isProbing ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
+    lookAt(now >= probeMillis ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
     return false;
   }
 
