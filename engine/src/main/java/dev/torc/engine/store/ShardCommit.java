@@ -18,7 +18,7 @@ import dev.torc.engine.table.JournalWriter;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.ByteWriter;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -145,9 +145,15 @@ final class ShardCommit {
 
   /** RocksDB inserts a key faster if it is near the one before it. */
   private static List<Entry<Key, StoredRecord>> inTableOrder(List<Entry<Key, StoredRecord>> all) {
-    return all.size() < MIN_SORTED || !all.getLast().id.isElement()
-        ? all
-        : all.stream().sorted(Comparator.comparingLong(record -> record.id.position())).toList();
+    if (all.size() < MIN_SORTED || !all.getLast().id.isElement()) {
+      return all;
+    }
+    var sorted = new ArrayList<Entry<Key, StoredRecord>>(all.size());
+    var outside = new ArrayList<Entry<Key, StoredRecord>>(all.size());
+    all.forEach(record -> (record.id.database() == 0 ? sorted : outside).add(record));
+    outside.sort((one, other) -> one.id.compareTo(other.id));
+    sorted.addAll(outside);
+    return sorted;
   }
 
   private void putRecord(Tables tables, Entry<Key, StoredRecord> record, boolean mayWait) throws RocksDBException {
