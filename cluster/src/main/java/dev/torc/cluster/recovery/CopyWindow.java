@@ -1,7 +1,6 @@
 package dev.torc.cluster.recovery;
 
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.upkeep.TaskContext;
@@ -99,7 +98,7 @@ final class CopyWindow {
 
     /** False if the page must be dropped, because earlier ones were far larger than expected. */
     boolean admits(SlotAnswer.Records page) {
-      path.sentBytes = AnswerSizes.sent(page);
+      path.sentBytes = page.bytes();
       count(path.sentBytes + (long) OBJECT_BYTES * page.records().size(), path.sentBytes);
       path.usualBytes = Math.max(Math.max(heldBytes, config.pageBytes() / 2), path.usualBytes - path.usualBytes / 8);
       isReceived = true;

@@ -65,8 +65,7 @@ public final class AnswerSizes {
       case StoreAnswer.ElementSums it -> 2L * Long.BYTES * it.parts().size();
       case StoreAnswer.Witnessed it -> DISKS_BYTES * it.known().members().size();
       case SlotAnswer.Lost it -> (long) Integer.BYTES * it.ranges().size();
-      case SlotAnswer.Records it ->
-        it.records().stream().mapToLong(kept -> (long) kept.key().bytes().size() + kept.record().size()).sum();
+      case SlotAnswer.Records it -> it.bytes();
       case HintAnswer.Listed it -> it.hints().stream().mapToLong(HintAnswer.Pending::bytes).sum();
       case MigrationAnswer.Held it -> it.state().size() + it.record().heldBytes();
       case MigrationAnswer.Open it -> of(it.keys().stream());

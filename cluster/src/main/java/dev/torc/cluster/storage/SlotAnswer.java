@@ -8,7 +8,20 @@ import java.util.List;
 
 /** The answers to a {@link SlotStep}. */
 public sealed interface SlotAnswer extends StoreAnswer {
-  record Records(List<Kept> records, ScanPoint next) implements SlotAnswer {}
+  /** @param bytes of the keys and records */
+  record Records(List<Kept> records, ScanPoint next, long bytes) implements SlotAnswer {
+    public Records(List<Kept> records, ScanPoint next) {
+      this(records, next, bytesOf(records));
+    }
+
+    private static long bytesOf(List<Kept> records) {
+      long bytes = 0;
+      for (var kept : records) {
+        bytes += kept.key.bytes().size() + kept.record.size();
+      }
+      return bytes;
+    }
+  }
 
   record Lost(List<SlotRange> ranges) implements SlotAnswer {}
 

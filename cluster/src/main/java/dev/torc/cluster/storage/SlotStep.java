@@ -84,8 +84,9 @@ public sealed interface SlotStep extends StoreStep {
    * stored then. Only for a node's own store.
    *
    * @param merges at least one; of one slot, in the order of their positions
+   * @param valueBytes of the keys and values
    */
-  record Fill(List<StoreStep.Merge> merges) implements OnSlot {
+  record Fill(List<StoreStep.Merge> merges, long valueBytes) implements OnSlot {
     public Fill {
       merges = List.copyOf(merges);
       var last = merges.getFirst().key();
@@ -95,6 +96,10 @@ public sealed interface SlotStep extends StoreStep {
         }
         last = merge.key();
       }
+    }
+
+    public Fill(List<StoreStep.Merge> merges) {
+      this(merges, bytesOf(merges));
     }
 
     /** @param merged the answers to the single steps */
@@ -112,8 +117,7 @@ public sealed interface SlotStep extends StoreStep {
       return merges.getFirst().key().slot();
     }
 
-    @Override
-    public long valueBytes() {
+    private static long bytesOf(List<StoreStep.Merge> merges) {
       long bytes = 0;
       for (var merge : merges) {
         bytes += merge.key().bytes().size() + merge.valueBytes();

@@ -558,6 +558,8 @@ public sealed interface StoreStep
 
   /** Merges the whole record of another replica. */
   record Merge(Key key, StoredRecord incoming) implements OnKey {
+    private static final StoreAnswer OF_NEW_KEY = new StoreAnswer.Merged(Before.NOTHING);
+
     public Merge {
       Outlines.requireWhole(incoming);
     }
@@ -585,6 +587,9 @@ public sealed interface StoreStep
     @Override
     public Applied apply(StoredRecord current, StepContext at) {
       at.clock().fold(incoming.version().greatestHlc(), at.now());
+      if (current == StoredRecord.EMPTY && !incoming.isEmpty()) {
+        return new Applied(incoming, OF_NEW_KEY);
+      }
       var merged = key.isElement()
           ? current.merge(incoming)
           : EarlyTombstones.merge(current, incoming, at.clock().furthestMillis(at.now()));

@@ -156,7 +156,7 @@ final class Release {
     } catch (MalformedException broken) {
       return false;
     }
-    pageBytes = records.records().stream().mapToLong(kept -> kept.key().bytes().size() + kept.record().size()).sum();
+    pageBytes = records.bytes();
     rate.onBytes(pageBytes);
     page.keySet().removeIf(key -> replicasOf.applyAsInt(key) != replicas);
     next = records.next();

@@ -53,6 +53,9 @@ import org.rocksdb.RocksDBException;
  * that one sync. The database has one log, so the sync covers all earlier writes too.
  */
 public final class StepRun {
+  /** An iterator costs as much as so many reads of absent keys. */
+  private static final int READS_FOR_ITERATOR = 8;
+
   private final Database database;
   private final StepContext context;
   private final HotRecords hot;
@@ -157,10 +160,21 @@ public final class StepRun {
   }
 
   /**
-   * Saves the run a read for each key that the table lacks. In an empty range, that takes one seek. No other thread
+   * Saves the run a read for each key that the table lacks. In an empty range, that takes one seek at most. No other thread
    * writes the slot until the commit, and the journal has only keys that the table has too.
    */
   private void findAbsent(List<StoreStep.Merge> merges, Tables tables) {
+    int unknown = 0;
+    for (int i = 0; i < merges.size() && unknown < READS_FOR_ITERATOR; i++) {
+      if (hot.mayHave(merges.get(i).key())) {
+        unknown++;
+      } else {
+        values.records.getKnown(merges.get(i).key(), StoredRecord.EMPTY);
+      }
+    }
+    if (unknown < READS_FOR_ITERATOR) {
+      return;
+    }
     try (var held = tables.keys(Table.RECORDS, ScanPoint.after(merges.getLast().key()))) {
       held.seek(ScanPoint.of(merges.getFirst().key()));
       for (var merge : merges) {
