@@ -10,13 +10,12 @@ import java.util.List;
 
 /**
  * Finds out whether the node to which a request was sent still works on it. A request may take long for many reasons.
- * So a late one asks the node's ledger, and only a node that answers nothing counts as silent. Answers to other
- * requests replace the question, so a saturated executor gets no further work from those that wait.
+ * So a late one asks the node's ledger, and only a node that answers nothing counts as silent.
  */
 final class ExecutorWatch {
   /** A node that has not answered for so long, beyond its round trip, is passed over. */
   static final long SILENT_MILLIS = 200;
-  /** While a question is open or due, the node is judged so often in that time. */
+  /** While a question is open, the node is judged so often in that time. */
   private static final int LOOKS = 16;
 
   private final Coordination request;
@@ -58,13 +57,12 @@ final class ExecutorWatch {
     if (isOverdue(context) && !(Routes.lags(anchor, context) && Routes.isHeard(executor, context))) {
       return true;
     }
-    if (!isProbing && now >= probeMillis
-        && context.estimates().sinceOrderedAnswerMillis(executor, context.now()) >= SILENT_MILLIS / 2) {
+    if (!isProbing && now >= probeMillis) {
       isProbing = true;
       probeMillis = now;
       context.ask(request, executor, new BatchStep.Await(List.of(), 0));
     }
-    lookAt(now >= probeMillis ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
+    lookAt(isProbing ? now + SILENT_MILLIS / LOOKS : probeMillis, context);
     return false;
   }
 

@@ -3,13 +3,12 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Load causes no further work for an executor. */
+/** The batches of an executor with many requests. */
 class BusyExecutorTest {
   private final Schedule schedule = new Schedule().begin(3, false, "a", "b").withQuickDisks();
   private final int executor = schedule.replicas("a")[0];
@@ -40,25 +39,5 @@ class BusyExecutorTest {
     assertThat(others).extracting(Schedule.Sent::reply).containsOnly(":1");
     assertThat(schedule.count(Effect.Event.BATCH_ABORTED_DIFFERING)).isOne();
     assertThat(schedule.count(Effect.Event.BATCH_FAST) + schedule.count(Effect.Event.BATCH_SLOW)).isEqualTo(2);
-  }
-
-  @Test
-  void aLateRequestProbesItsExecutorOnlyWhenNoOtherOneIsAnswered() {
-    var probes = schedule.watch((node, it) -> SimNode.stepOf(it).filter(BatchStep.Await.class::isInstance).isPresent());
-    var lost = schedule.hold((node, effect) -> node.index() == other && effect instanceof Effect.Send);
-    var late = schedule.send(other, "INCR a");
-    lost.awaitOne();
-    lost.drop();
-    for (int i = 0; i < 20; i++) {
-      schedule.send(other, "INCR b").outcome();
-      schedule.pass(20);
-    }
-    assertThat(probes).isEmpty();
-
-    schedule.hold(BatchStep.Await.class, other);
-    schedule.pass(350);
-    assertThat(probes).isNotEmpty();
-    assertThat(late.isAnswered()).isTrue();
-    assertThat(late.reply()).isEqualTo(":1");
   }
 }
