@@ -1,6 +1,6 @@
 // What Redis programs do all day: node workloads.js PORT[,PORT…] SECONDS [NAME…]
 // The clients are spread over the ports. Prints a line for each workload: its name, operations a second, and errors.
-// Variables for all but Bull and BullMQ: CLIENTS; ROUTING uses the slot map; WAITAOF waits for a replica after each step.
+// Variables for all but Bull and BullMQ: CLIENTS; WAITAOF waits for a replica after each step.
 'use strict';
 const { setTimeout: sleep } = require('node:timers/promises');
 const Queue = require('bull');
@@ -8,7 +8,7 @@ const BullMq = require('bullmq');
 const Redis = require('ioredis');
 
 const CLIENTS = Number(process.env.CLIENTS ?? 24);
-const { ROUTING, WAITAOF } = process.env;
+const { WAITAOF } = process.env;
 const JOB = 'x'.repeat(200);
 const WINDOW = `redis.call('zremrangebyscore', KEYS[1], 0, ARGV[1] - 1000)
   if redis.call('zcard', KEYS[1]) >= 100 then return 0 end
@@ -37,7 +37,7 @@ const repeat = (clients, step) => async () => {
   const end = Date.now() + seconds * 1000;
   let count = 0;
   await Promise.all(Array.from({ length: clients }, async (_, client) => {
-    const redis = ROUTING ? new Redis.Cluster([address(client)], { slotsRefreshTimeout: 10_000 }) : new Redis(address(client));
+    const redis = new Redis(address(client));
     while (Date.now() < end) {
       await step(redis, name).then(() => WAITAOF && redis.call('WAITAOF', 1, 1, 0))
         .then(() => count += Date.now() < end, onError);

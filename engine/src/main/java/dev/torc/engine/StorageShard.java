@@ -430,7 +430,7 @@ public final class StorageShard {
     return switch (kind) {
       case EXPIRY -> !stopping && sweep.isDue(now);
       case READING -> !stopping && reading.isDue(now);
-      case REAPING, REPAIR, COPY -> scheduled.isDue(kind);
+      case REAPING, REPAIR, COMPARISON, COPY -> scheduled.isDue(kind);
     };
   }
 
@@ -439,7 +439,7 @@ public final class StorageShard {
     return switch (slice.kind()) {
       case EXPIRY -> sweep.perform(slice.units(), now);
       case READING -> reading.perform(slice.units(), now);
-      case REAPING, REPAIR, COPY -> {
+      case REAPING, REPAIR, COMPARISON, COPY -> {
         var part = scheduled.take(slice);
         part.batch().onPerformed(store.performBackground(part.steps(), now));
         yield part.units();

@@ -28,6 +28,8 @@ final class Bounds {
   private static final int LOOKS_AT_AGE = 8;
   private static final long LOOK_EVERY_MILLIS = 60_000;
   private static final int MAX_BATCH = 64;
+  /** A store refuses background writes during each short stall. So a refused batch waits for so many tallies. */
+  private static final int MAX_REFUSALS = 2;
 
   private final HintLimits limits;
   private final Replicas replicas;
@@ -40,6 +42,7 @@ final class Bounds {
   private long startedAt;
   /** How many of the hints in the current batch, from the first on, are above the limit of bytes. */
   private int tooMany;
+  private int refusals;
 
   Bounds(HintLimits limits, Replicas replicas) {
     this.limits = limits;
@@ -105,7 +108,14 @@ final class Bounds {
   private void onTransferred(List<Transfer.Item> items, TaskContext context) {
     long now = context.now().steadyMillis();
     isBusy = false;
-    window.onAnswered(window.size(), now - startedAt, MAX_BATCH);
+    var left = items.stream().filter(item -> item.confirmed.isEmpty()).toList();
+    // A smaller batch would not be faster beside a slow disk or a silent replica.
+    window.onAnswered(window.size(), left.isEmpty() ? 0 : now - startedAt, MAX_BATCH);
+    refusals = left.stream().anyMatch(item -> item.wasRefused) ? refusals + 1 : 0;
+    if (refusals > 0 && refusals <= MAX_REFUSALS) {
+      tooMany = 0;
+      isDue = false;
+    }
     for (int i = 0; i < items.size(); i++) {
       if (i < tooMany || !items.get(i).confirmed.isEmpty()) {
         letGo(items.get(i), context);

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  * <li>Between requests, the shard rests as long as each slice took. The work also loads event loops, compactions and
  * the disk.
  * <li>Waiting requests go first, but background work keeps a quarter of the time.
- * <li>Writes earn further slices for the work that they cause. So it keeps up with any rate of writes.
+ * <li>Writes earn further slices for the work that they cause. So it keeps up with writers at full speed.
  * </ul>
  *
  * <p>
@@ -32,6 +32,8 @@ public final class Scheduler {
   private static final int MAX_UNITS = 1_024;
   /** One pause of the process or the disk counts as no more than so many slices, for either side. */
   private static final int MAX_SLICES_CHARGED = 50;
+  /** Requests wait for all earned slices. So many elements earn no more than a full batch of single records. */
+  static final int MAX_EARNING_RECORDS = 4_096;
   /** The weight of the latest slice in the cost of a unit. */
   private static final double WEIGHT = 1 / 4.0;
   /** A long slice has mostly waited for a core. So it raises the cost by little, and its rest is limited. */
@@ -71,7 +73,9 @@ public final class Scheduler {
   public void onRequests(int writtenRecords) {
     hadRequests = true;
     for (int i = 0; i < accounts.size() && writtenRecords > 0; i++) {
-      accounts.get(i).earnedUnits += (long) accounts.get(i).kind.unitsForWrite * writtenRecords;
+      var account = accounts.get(i);
+      long units = account.kind.unitsForWrite;
+      account.earnedUnits = Math.min(account.earnedUnits + units * writtenRecords, units * MAX_EARNING_RECORDS);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.TreeStep;
 
 /** The kinds of background work among which the {@link Scheduler} divides the time of a shard. */
 public enum WorkKind {
@@ -11,8 +12,10 @@ public enum WorkKind {
   EXPIRY(2),
   /** The removal of tombstones. A write causes two units. */
   REAPING(3),
-  /** Hints, anti-entropy, and all steps of no other kind. A missed write causes two units. */
+  /** Hints, the merges of anti-entropy, and all steps of no other kind. A missed write causes two units. */
   REPAIR(3),
+  /** Trees and leaves that are compared. Their pages are long, and hints must not time out behind them. */
+  COMPARISON(0),
   /** Slots that are copied, or dropped after a move. */
   COPY(0),
   /** The reading of all records, for counts and trees. */
@@ -31,6 +34,7 @@ public enum WorkKind {
       case ReapStep.Release any -> COPY;
       case ReapStep any -> REAPING;
       case StoreStep.Leftovers any -> REAPING;
+      case TreeStep any -> COMPARISON;
       default -> REPAIR;
     };
   }

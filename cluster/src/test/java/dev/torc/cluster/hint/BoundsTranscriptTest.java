@@ -63,6 +63,17 @@ class BoundsTranscriptTest {
   }
 
   @Test
+  void aShortStallOfTheReplicaLosesNoHintAndALongOneKeepsTheLimit() {
+    keepLarge(0, 1, 2, 3);
+    few.up(few.second);
+    for (int kept : new int[] {4, 4, 3}) {
+      few.passUntilSent(2 * LOOK);
+      few.answer(sent -> new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the disk is too slow for the writes"));
+      assertThat(few.kept()).isEqualTo(kept);
+    }
+  }
+
+  @Test
   void whatTheReplicaLostBeforeItWasOnDiskIsNotHandedOver() {
     keepLarge(0, 1, 2, 3);
     few.up(few.second);

@@ -94,6 +94,14 @@ class SchedulerTest {
   }
 
   @Test
+  void aWriteOfManyElementsDelaysRequestsNoLongerThanAFullBatch() {
+    left.put(EXPIRY, ENDLESS);
+    scheduler.onRequests(1_000_000);
+    workUntil(now);
+    assertThat(ENDLESS - left.get(EXPIRY)).isEqualTo(2L * Scheduler.MAX_EARNING_RECORDS);
+  }
+
+  @Test
   void timeAndWritesWithoutWorkEarnNothing() {
     scheduler.onRequests(100_000);
     serve(0, MILLI);

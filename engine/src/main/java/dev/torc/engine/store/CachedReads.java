@@ -1,6 +1,5 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.EpochStep;
