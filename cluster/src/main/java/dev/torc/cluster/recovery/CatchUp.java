@@ -36,9 +36,10 @@ import java.util.stream.IntStream;
  * If the replica may have lost its votes on batches as well, or is to own the slot, {@link Fencing} comes first.
  *
  * <p>
- * Neighbouring slots with the same replicas form a {@link RangeCatchUp}. Several ranges are open at a time, and
- * their pages share one {@link CopyWindow}. A failed range is tried again later. If too few other replicas can be reached, the node waits. It also waits while a slot
- * has no {@link Proof}: until a replica is back with its data, or the operator accepts the loss.
+ * Neighbouring slots with the same replicas form a {@link RangeCatchUp}. Several ranges are open at a time, and their
+ * pages share one {@link CopyWindow}. A failed range is tried again later. If too few other replicas can be reached,
+ * the node waits. It also waits while a slot has no {@link Proof}: until a replica is back with its data, or the
+ * operator accepts the loss.
  */
 public final class CatchUp implements BackgroundTask {
   /** One comparison has the hashes of a whole range. */

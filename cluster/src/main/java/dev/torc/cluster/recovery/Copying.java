@@ -25,7 +25,8 @@ import java.util.stream.IntStream;
  * may still contain the lost records. Without such trees, only the records of this copy count as held.
  *
  * <p>
- * A source that cannot compare sends all its records. One that fails is asked again when another one has sent its records.
+ * A source that cannot compare sends all its records. One that fails is asked again when another one has sent its
+ * records.
  */
 final class Copying {
   /** Approximate bytes for each node of a tree that is sent. */

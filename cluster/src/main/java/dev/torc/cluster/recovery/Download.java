@@ -36,7 +36,10 @@ final class Download {
   private static final int FILL_BYTES = 256 << 10;
 
   enum State {
-    OPEN, DONE, SOURCE_FAILED, STORE_FAILED
+    OPEN,
+    DONE,
+    SOURCE_FAILED,
+    STORE_FAILED
   }
 
   private final RangeCatchUp catchUp;

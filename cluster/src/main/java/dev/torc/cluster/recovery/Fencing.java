@@ -48,7 +48,8 @@ final class Fencing {
     ask(catchUp, first, context, then);
   }
 
-  private void ask(RangeCatchUp catchUp, Map<NodeId, OptionalLong> pages, TaskContext context, Consumer<TaskContext> then) {
+  private void ask(RangeCatchUp catchUp, Map<NodeId, OptionalLong> pages, TaskContext context,
+      Consumer<TaskContext> then) {
     if (pages.isEmpty()) {
       then.accept(context);
       return;

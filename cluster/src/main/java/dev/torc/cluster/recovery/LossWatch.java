@@ -27,8 +27,8 @@ import java.util.function.Supplier;
  * other owners. A healthy cluster sends nothing.
  *
  * <p>
- * The result may be a second old. So no slot becomes whole by it: a {@link RangeCatchUp} takes its proof from the answers
- * that carry the records.
+ * The result may be a second old. So no slot becomes whole by it: a {@link RangeCatchUp} takes its proof from the
+ * answers that carry the records.
  */
 public final class LossWatch implements BackgroundTask {
   /** Within this time after a new topology, the state is that of this topology. */

@@ -24,8 +24,8 @@ import java.util.stream.IntStream;
 
 /**
  * Neighbouring slots with the same replicas, which are made whole together. First the sources are fenced, if that is
- * needed. Then the slots get their records, and this node's store marks them as whole. Each phase begins at the
- * first tick after the last answer of the one before.
+ * needed. Then the slots get their records, and this node's store marks them as whole. Each phase begins at the first
+ * tick after the last answer of the one before.
  *
  * <p>
  * Each way to a whole slot leads through {@link #areEnough}, which also demands the {@link Proof}.
@@ -117,7 +117,9 @@ final class RangeCatchUp {
   }
 
   /** Whether its first request for a page is still to come, or pages wait for the window. */
-  boolean isAhead() { return (download == null && !hasRecords) || hasPendingPages(); }
+  boolean isAhead() {
+    return (download == null && !hasRecords) || hasPendingPages();
+  }
 
   private boolean hasPendingPages() {
     return download != null && download.hasPending();

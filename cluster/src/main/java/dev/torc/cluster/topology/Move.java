@@ -7,6 +7,7 @@ import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -173,8 +174,14 @@ public final class Move implements TopologyChange {
       present.members().stream().filter(member -> !progress.isUpForAll(member.id()) && !isGivenUp(member))
           .forEach(member -> awaited.add(member.id()));
       int open = 0;
-      for (int slot : rest.moving) {
-        open += end(slot) ? 0 : 1;
+      for (int i = 0; i < rest.moving.length;) {
+        int first = rest.moving[i];
+        var next = present.moving().of(first);
+        boolean isTarget = isSame(next, target.of(first));
+        var needed = mustBeReady(present.owners().of(first), next, counts);
+        for (int end = endOfRun(first, present); i < rest.moving.length && rest.moving[i] < end; i++) {
+          open += end(rest.moving[i], isTarget, needed) ? 0 : 1;
+        }
       }
       for (int slot : rest.reordered) {
         owners.put(slot, target.of(slot));
@@ -197,10 +204,10 @@ public final class Move implements TopologyChange {
     }
 
     /** Whether the slot is no longer moving in the next epoch. */
-    private boolean end(int slot) {
+    private boolean end(int slot, boolean isTarget, List<NodeId> needed) {
       var next = present.moving().of(slot);
-      boolean isWanted = isSame(next, target.of(slot)) && !progress.isStuck(slot, present.since().of(slot));
-      if (isWanted && !areReady(slot, next)) {
+      boolean isWanted = isTarget && !progress.isStuck(slot, present.since().of(slot));
+      if (isWanted && !areReady(slot, needed)) {
         return false;
       }
       if (isWanted) {
@@ -211,10 +218,14 @@ public final class Move implements TopologyChange {
       return true;
     }
 
-    private boolean areReady(int slot, Holders next) {
+    private boolean areReady(int slot, List<NodeId> needed) {
       long since = present.since().of(slot);
-      return counts.stream().flatMap(count -> mustBeReady(present.owners().of(slot), next, count).stream())
-          .allMatch(node -> progress.isReady(node, slot, since));
+      for (var node : needed) {
+        if (!progress.isReady(node, slot, since)) {
+          return false;
+        }
+      }
+      return true;
     }
 
     private boolean mayBegin(int slot) {
@@ -242,11 +253,20 @@ public final class Move implements TopologyChange {
    * The next owners that must have what the owners hold before the slot is handed over: the new ones. If keys get fewer
    * replicas, all of them must, because a write may be on those alone that are no owners any more.
    *
-   * @param count N of the keys; 0 for the slot's
+   * @param counts every N that keys may have; 0 is the slot's
+   * @return a new list that the caller may change
    */
-  static List<NodeId> mustBeReady(Holders before, Holders next, int count) {
-    var owners = before.first(count);
-    boolean isFewer = next.first(count).size() < owners.size();
-    return next.first(count).stream().filter(node -> isFewer || !owners.contains(node)).toList();
+  static List<NodeId> mustBeReady(Holders before, Holders next, List<Integer> counts) {
+    var nodes = new ArrayList<NodeId>();
+    for (int count : counts) {
+      var owners = before.first(count);
+      boolean isFewer = next.first(count).size() < owners.size();
+      for (var node : next.first(count)) {
+        if ((isFewer || !owners.contains(node)) && !nodes.contains(node)) {
+          nodes.add(node);
+        }
+      }
+    }
+    return nodes;
   }
 }

@@ -10,12 +10,12 @@ import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Watches the slots that are moving, if this node is on the council. It asks the next owners whether they are ready,
@@ -33,7 +33,7 @@ public final class MoveWatch implements BackgroundTask {
   private static final long QUICK_MILLIS = 4_000;
   private static final long SLOW_MILLIS = 10_000;
   /**
-   * If many slots move in less time, they are almost empty. As many then share the next epoch as would take twice
+   * If slots end their move in less time, they are small. As many then share the next epoch as would take twice
    * {@link #QUICK_MILLIS}.
    */
   private static final long EMPTY_MILLIS = 2_000;
@@ -54,11 +54,17 @@ public final class MoveWatch implements BackgroundTask {
   private long nextLookMillis;
   /** Whether this node is the first to propose the next step. */
   private boolean isFirst;
+  /** The questions without an answer, and whether each answer since the last look was a yes. */
+  private int unanswered;
+  private boolean wereAllReady;
 
   /** What is known of one slot that is moving. */
   private static final class Watched {
     private final long since;
-    private final TreeSet<NodeId> ready = new TreeSet<>();
+    private List<NodeId> ready = List.of();
+    /** The nodes that are not ready yet, for these values of N. */
+    private List<NodeId> awaited = List.of();
+    private List<Integer> factors = List.of();
     /** The nodes that have not answered yet. */
     private final TreeSet<NodeId> asked = new TreeSet<>();
     private long keys;
@@ -121,6 +127,7 @@ public final class MoveWatch implements BackgroundTask {
     var topology = context.ring().topology().get();
     var factors = counts.get();
     int unready = 0;
+    wereAllReady = true;
     for (var slot : moving.keySet()) {
       unready += unready < Move.MOST_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
     }
@@ -148,36 +155,50 @@ public final class MoveWatch implements BackgroundTask {
    */
   private boolean askAbout(int slot, List<Integer> factors, Topology topology, TaskContext context) {
     var watched = moving.get(slot);
-    var nodes = awaited(slot, factors, topology).filter(context::isLive).toList();
-    nodes.forEach(node -> ask(node, slot, watched, context));
-    return !nodes.isEmpty();
+    boolean isUnready = false;
+    for (var node : awaited(slot, watched, factors, topology)) {
+      if (context.isLive(node)) {
+        isUnready = true;
+        ask(node, slot, watched, context);
+      }
+    }
+    return isUnready;
   }
 
-  private Stream<NodeId> awaited(int slot, List<Integer> factors, Topology topology) {
-    return factors.stream()
-        .flatMap(count -> Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), count).stream())
-        .distinct().filter(node -> !moving.get(slot).ready.contains(node));
+  private static List<NodeId> awaited(int slot, Watched watched, List<Integer> factors, Topology topology) {
+    if (!factors.equals(watched.factors)) {
+      watched.factors = factors;
+      watched.awaited = Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), factors);
+    }
+    watched.awaited.removeAll(watched.ready);
+    return watched.awaited;
   }
 
   private void ask(NodeId node, int slot, Watched watched, TaskContext context) {
     if (!watched.asked.add(node)) {
       return;
     }
+    unanswered++;
     context.ask(node, new SlotStep.IsReady(slot, watched.since), TIMEOUT_MILLIS, (answer, later) -> {
       watched.asked.remove(node);
+      unanswered--;
       boolean isReady = answer instanceof StoreAnswer.Confirmed confirmed && confirmed.holds();
       boolean hasMore = answer instanceof StoreAnswer.Counted counted && counted.keys() > watched.keys;
-      if (isReady && watched.ready.add(node) || hasMore) {
+      wereAllReady &= isReady;
+      if (isReady) {
+        // A look that another thread uses may have the present list.
+        watched.ready = new ArrayList<>(watched.ready);
+        watched.ready.add(node);
+      }
+      if (isReady || hasMore) {
         watched.lastMillis = later.now().steadyMillis();
         progressMillis.put(node, watched.lastMillis);
         // When the last slot is ready, the next step need not wait.
-        nextLookMillis = isReady && isFirst && isAnswered() ? 0 : nextLookMillis;
+        nextLookMillis = wereAllReady && isFirst && unanswered == 0 ? 0 : nextLookMillis;
         watched.keys = answer instanceof StoreAnswer.Counted counted ? counted.keys() : watched.keys;
       }
     });
   }
-
-  private boolean isAnswered() { return moving.values().stream().allMatch(watched -> watched.asked.isEmpty()); }
 
   private void askIfEmpty(NodeId node, Topology topology, TaskContext context) {
     if (context.isLive(node)) {
@@ -198,12 +219,14 @@ public final class MoveWatch implements BackgroundTask {
     var known = new TreeSet<>(live);
     known.removeIf(node -> now - upSince.get(node) < noticeMillis);
     var ready = new TreeMap<Integer, Seen.Ready>();
-    var stuck = new TreeSet<Integer>();
+    var stuck = new TreeMap<Integer, Long>();
     moving.forEach((slot, watched) -> {
-      ready.put(slot, new Seen.Ready(watched.since, new TreeSet<>(watched.ready)));
-      if (now - watched.lastMillis >= STUCK_MILLIS && awaited(slot, factors, topology)
+      if (!watched.ready.isEmpty()) {
+        ready.put(slot, new Seen.Ready(watched.since, watched.ready));
+      }
+      if (now - watched.lastMillis >= STUCK_MILLIS && awaited(slot, watched, factors, topology).stream()
           .anyMatch(node -> now - progressMillis.getOrDefault(node, watched.lastMillis) >= STUCK_MILLIS)) {
-        stuck.add(slot);
+        stuck.put(slot, watched.since);
       }
     });
     return new Seen(live, known, ready, stuck, new TreeSet<>(empty), slots, List.copyOf(factors));
@@ -211,8 +234,8 @@ public final class MoveWatch implements BackgroundTask {
 
   /** One look. It does not change any more, so another thread may use it. */
   private record Seen(TreeSet<NodeId> live, TreeSet<NodeId> known, TreeMap<Integer, Ready> ready,
-      TreeSet<Integer> stuck, TreeSet<NodeId> empty, int slotsAtOnce, List<Integer> counts) implements Progress {
-    private record Ready(long since, TreeSet<NodeId> nodes) {}
+      TreeMap<Integer, Long> stuck, TreeSet<NodeId> empty, int slotsAtOnce, List<Integer> counts) implements Progress {
+    private record Ready(long since, List<NodeId> nodes) {}
 
     @Override
     public boolean isUp(NodeId node) {
@@ -232,7 +255,7 @@ public final class MoveWatch implements BackgroundTask {
 
     @Override
     public boolean isStuck(int slot, long sinceEpoch) {
-      return stuck.contains(slot) && ready.get(slot).since == sinceEpoch;
+      return stuck.containsKey(slot) && stuck.get(slot) == sinceEpoch;
     }
 
     @Override

@@ -66,8 +66,7 @@ public final class NewSlots implements BackgroundTask {
   }
 
   private static boolean mustGetReady(int slot, List<Integer> factors, Topology topology, NodeId self) {
-    return factors.stream().anyMatch(count -> Move
-        .mustBeReady(topology.owners().of(slot), topology.moving().of(slot), count).contains(self));
+    return Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), factors).contains(self);
   }
 
   private static boolean isOwner(int slot, List<Integer> factors, TaskContext context) {

@@ -118,7 +118,8 @@ class CopiedBytesTest extends CopyRig {
     var refusal = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "");
     if (step instanceof TreeStep.Compare) {
       return stored >= data.values().stream().mapToLong(Bytes::size).sum() || data.size() > 2
-          ? RecoveryTranscript.same() : refusal;
+          ? RecoveryTranscript.same()
+          : refusal;
     }
     if (step instanceof SlotStep.Complete it) {
       whole.add(it.slot());
@@ -144,7 +145,8 @@ class CopiedBytesTest extends CopyRig {
         next = it.getKey();
         break;
       }
-      page.add(new SlotAnswer.Kept(new Key(Bytes.of("k"), it.getKey().slot(), it.getKey().position(), 0), it.getValue()));
+      page.add(
+          new SlotAnswer.Kept(new Key(Bytes.of("k"), it.getKey().slot(), it.getKey().position(), 0), it.getValue()));
       bytes += it.getValue().size();
     }
     sent += bytes;

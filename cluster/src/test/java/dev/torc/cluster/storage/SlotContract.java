@@ -46,7 +46,8 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
       var merges = new ArrayList<StoreStep.Merge>();
       for (var key : neighbours(percent, 100)) {
         for (int write = random.nextInt(100) < percent ? 2 : 0; write > 0; write--) {
-          expected.put(key, ((Stored) one(store, new StoreStep.Put(key, content("live"), Causality.BLIND, 0))).record());
+          expected.put(key,
+              ((Stored) one(store, new StoreStep.Put(key, content("live"), Causality.BLIND, 0))).record());
         }
         if (random.nextBoolean()) {
           merges.add(new StoreStep.Merge(key, foreign("copied", 1)));

@@ -160,8 +160,8 @@ public final class StepRun {
   }
 
   /**
-   * Saves the run a read for each key that the table lacks. In an empty range, that takes one seek at most. No other thread
-   * writes the slot until the commit, and the journal has only keys that the table has too.
+   * Saves the run a read for each key that the table lacks. In an empty range, that takes one seek at most. No other
+   * thread writes the slot until the commit, and the journal has only keys that the table has too.
    */
   private void findAbsent(List<StoreStep.Merge> merges, Tables tables) {
     int unknown = 0;

@@ -101,12 +101,13 @@ public final class FrameAssembler {
     switch (kind) {
       case FrameQueue.WHOLE -> complete.add(Arrays.copyOfRange(pending, from + 1, to));
       case FrameQueue.CHUNK, FrameQueue.LAST_CHUNK ->
-        onChunk(new ByteReader(pending, from + 1, to), kind == FrameQueue.LAST_CHUNK, complete);
+        onChunk(from + 1, to, kind == FrameQueue.LAST_CHUNK, complete);
       default -> throw new MalformedException("a frame of kind " + kind);
     }
   }
 
-  private void onChunk(ByteReader in, boolean last, List<byte[]> complete) {
+  private void onChunk(int from, int to, boolean last, List<byte[]> complete) {
+    var in = new ByteReader(pending, from, to);
     int stream = in.i32();
     int length = in.remaining();
     streamBytes += length;
@@ -114,7 +115,7 @@ public final class FrameAssembler {
       throw new MalformedException("unfinished messages of more than " + limitBytes + " bytes");
     }
     var message = streams.computeIfAbsent(stream, id -> new ByteWriter(length * 2));
-    message.raw(in.raw(length).array(), 0, length);
+    message.raw(pending, to - length, length);
     if (last) {
       streams.remove(stream);
       streamBytes -= message.size();
