@@ -1,4 +1,4 @@
-// What clients notice of each kind of background work, on one warm cluster.
+// What clients notice of each kind of background work, on warm nodes.
 'use strict';
 const fs = require('node:fs');
 const { Cluster, FOUNDERS, LONG } = require('./cluster');
@@ -8,9 +8,10 @@ const { attempt, background, cpuMicros, nowSeconds, sleep, sum, until } = requir
 const { REAPED, freePorts, printHeading } = require('./servers');
 
 /** The keys and elements at a size of 100 %. */
-const COUNTS = { stored: 300_000, expiring: 1_000_000, elements: 300_000, missed: 100_000, warming: 20_000 };
-/** The grace is so long that most keys have expired before reaping begins. */
-const FLAGS = ['request.max-timeout=5s', 'clock.max-skew=1s', 'reaping.grace=30s', 'reaping.interval=2s']
+const COUNTS = { stored: 300_000, expiring: 1_000_000, elements: 300_000, missed: 100_000,
+  reaped: 100_000, warming: 20_000 };
+/** The grace counts from the write. So with these flags, reaping would take half of the time of an expiry. */
+const REAPING_FLAGS = ['request.max-timeout=5s', 'clock.max-skew=1s', 'reaping.grace=30s', 'reaping.interval=2s']
   .flatMap(setting => ['--set', setting]);
 const VALUE = 'x'.repeat(100);
 const FIELDS_IN_A_WRITE = 20;
@@ -129,12 +130,8 @@ async function expiry(scene) {
   });
 }
 
-/** It reaps the tombstones of the expiry. */
-async function reaping(scene) {
-  const { cluster, probe, counts, options } = scene;
-  if (!options.tests.includes('expiry')) {
-    await expiry(scene);
-  }
+async function reaping({ cluster, probe, counts, options }) {
+  await load(cluster, counts.reaped, i => ['SET', key('reaped', i), VALUE, 'EX', 1]);
   let before;
   await until('reaping begins', async () => (before = await total(cluster, REAPED)) > counts.warming + 1,
     { everySeconds: 1 });
@@ -144,28 +141,41 @@ async function reaping(scene) {
   });
 }
 
-/** They run in this order. The load of the expiring keys warms the refilled node, and their tombstones come last. */
+/** They run in this order. The load of the expiring keys warms the refilled node. */
 const PHASES = {
   nothing: ({ probe, options }) => probe.measure('nothing', () => sleep(options.seconds)),
   busy, sweep, repair, 'join-leave': joinAndLeave, refill, expiry, reaping,
 };
 
-async function run(options) {
-  await printHeading(options);
+async function measure(tests, flags, ports, options) {
   const counts = Object.fromEntries(
     Object.entries(COUNTS).map(([name, all]) => [name, Math.ceil(all * options.size / 100)]));
-  const cluster = await new Cluster(await freePorts(options, 4), options, { flags: FLAGS, polling: SELDOM }).up();
+  const cluster = await new Cluster(ports, options, { flags, polling: SELDOM }).up();
   const warmAt = nowSeconds() + options.warmSeconds;
   // With these keys, Java compiles the code of expiry and reaping.
   await load(cluster, counts.warming, i => ['SET', key('warming', i), VALUE, 'EX', 1]);
   await fill(cluster, counts.stored, VALUE.length);
   const probe = await Probe.start(cluster, counts.stored, options);
   await probe.warmUp(Math.max(options.warmSeconds / 3, warmAt - nowSeconds()));
-  for (const name of Object.keys(PHASES).filter(each => options.tests.includes(each))) {
+  for (const name of Object.keys(PHASES).filter(each => tests.includes(each))) {
     await attempt(() => PHASES[name]({ cluster, probe, counts, options }));
   }
   await probe.end();
   probe.table.print();
+  await cluster.down();
+  fs.rmSync(cluster.directory, { recursive: true });
+}
+
+async function run(options) {
+  await printHeading(options);
+  const ports = await freePorts(options, 4);
+  const withDefaults = options.tests.filter(test => test !== 'reaping');
+  if (withDefaults.length > 0) {
+    await measure(withDefaults, [], ports, options);
+  }
+  if (options.tests.includes('reaping')) {
+    await measure(['reaping'], REAPING_FLAGS, ports, options);
+  }
 }
 
 module.exports = {
