@@ -8,10 +8,13 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.ReplicaStore;
+import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.wire.record.RecordCodec;
@@ -28,6 +31,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -59,7 +63,7 @@ class JournalTest {
       try (var database = open(BOOT)) {
         var store = new RocksReplicaStore(database, 0, actorIds, new StoreMeters());
         now = now.plus(2_000);
-        assertThat(store.perform(List.of(everything()), now)).isEqualTo(memory.perform(List.of(everything()), now));
+        assertThat(everything(store, now)).isEqualTo(everything(memory, now));
         for (int i = 0; i < batches; i++) {
           var steps = IntStream.range(0, random.nextInt(1, 20)).mapToObj(any -> step(random)).toList();
           assertThat(store.perform(steps, now)).as("batch %d", i).isEqualTo(memory.perform(steps, now));
@@ -83,8 +87,15 @@ class JournalTest {
     return new StoreStep.Put(key, content, Causality.BLIND, 0);
   }
 
-  private static StoreStep everything() {
-    return new SlotStep.Records(SlotRange.ALL.getFirst(), ScanPoint.START, 1 << 20);
+  private static List<SlotAnswer.Kept> everything(ReplicaStore store, Moment now) {
+    var all = new ArrayList<SlotAnswer.Kept>();
+    for (var from = ScanPoint.START; !from.isEnd();) {
+      var listing = new SlotStep.Records(SlotRange.ALL.getFirst(), from, 1 << 20);
+      var page = (SlotAnswer.Records) store.perform(List.of(listing), now).getFirst();
+      all.addAll(page.records());
+      from = page.next();
+    }
+    return all;
   }
 
   @Test
