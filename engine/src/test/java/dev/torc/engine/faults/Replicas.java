@@ -9,12 +9,14 @@ import dev.torc.cluster.recovery.CatchUpConfig;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
@@ -192,6 +194,8 @@ final class Replicas implements AutoCloseable {
         to.engine.disks().submit(ofDisks, witnessed::complete);
         yield witnessed;
       }
+      // A node's coordinator fills in the shared slots. Without them, each tree looks empty.
+      case TreeStep.Compare it -> submit(to.engine, List.of(it.among(SlotSet.ALL))).thenApply(List::getFirst);
       default -> submit(to.engine, List.of(step)).thenApply(List::getFirst);
     };
     if (!waits) {
