@@ -33,7 +33,7 @@ class PauseTest {
   private static final long END_MILLIS = SICK_AT_MILLIS + NOTICE_MILLIS + 1_500;
   private static final String QUEUE = "queue";
 
-  private final SimKernel kernel = new SimKernel(Long.getLong("sim.seed", 2), Boolean.getBoolean("sim.trace"));
+  private final SimKernel kernel = new SimKernel(Long.getLong("sim.seed", 1), Boolean.getBoolean("sim.trace"));
   private final List<String> faults = new ArrayList<>();
 
   /** Beside a link that loses little, two nodes may choose different executors for seconds, and wait for up to 1 s. */
