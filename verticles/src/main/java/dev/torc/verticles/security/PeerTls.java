@@ -42,6 +42,9 @@ public final class PeerTls {
   }
 
   public static PeerTls of(Mode mode, Certificates certificates) {
+    if (mode == Mode.NO) {
+      return NONE;
+    }
     try {
       var engine = certificates.engine();
       var server = engine.applyTo(SslContextBuilder.forServer(certificates.key())).trustManager(certificates.peers())

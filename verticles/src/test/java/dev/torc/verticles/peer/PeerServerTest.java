@@ -27,6 +27,7 @@ import dev.torc.verticles.time.SystemClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -299,5 +300,15 @@ class PeerServerTest {
     var dot = new Dot(new NodeId(99).value(), 1);
     return new StoreStep.Merge(Key.of(Bytes.of(key)),
         StoredRecord.EMPTY.update(VersionVector.EMPTY, dot, Content.of(Bytes.of(value))));
+  }
+
+  @Test
+  void aCertificateForClientsOrHttpDemandsNoTlsOfPeers(@TempDir Path data) throws Exception {
+    var keys = Map.of("tls.http", "yes", "tls.cert-file", "src/test/resources/pem/ec-certificate.pem",
+        "tls.key-file", "src/test/resources/pem/ec-traditional.pem");
+    try (var secure = OneNode.start(data, keys); var peer = RawPeer.to(secure.config().peer().port())) {
+      peer.send(new PeerHello("torc", RawPeer.ID, Format.CURRENT).encode());
+      assertThat(PeerHello.decode(peer.receiveBytes()).cluster()).isEqualTo("torc");
+    }
   }
 }
