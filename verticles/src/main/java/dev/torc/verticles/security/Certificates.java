@@ -8,6 +8,7 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Arrays;
@@ -100,6 +101,17 @@ public final class Certificates {
   /** Accepts the certificates that the authorities have signed for clients. */
   public TrustManager clients() {
     return new CurrentTrust(() -> current.trust, false);
+  }
+
+  /** Whether {@link #clients} accepts this chain now. */
+  public boolean acceptsClient(Certificate[] chain) {
+    try {
+      new CurrentTrust(() -> current.trust, false)
+          .checkClientTrusted(Arrays.copyOf(chain, chain.length, X509Certificate[].class), "UNKNOWN");
+      return true;
+    } catch (GeneralSecurityException refused) {
+      return false;
+    }
   }
 
   /** Accepts the certificates that the authorities have signed for nodes. */

@@ -169,4 +169,29 @@ class TlsClientsTest {
           .isEqualTo("['127.0.0.1', '" + node.config().tls().port() + "']");
     }
   }
+
+  @Test
+  void aResumedSessionDoesNotOutlastItsAuthority() throws IOException {
+    var resuming = tls(Optional.of("shop"));
+    assertThat(isShop(resuming)).isTrue();
+    assertThat(isShop(resuming)).isTrue();
+    var file = directory.resolve("ca.pem");
+    var before = Files.readString(file);
+    try {
+      Files.writeString(file, Files.readString(Path.of("src/test/resources/pem/rsa-certificate.pem")));
+      node.config().tls().refresh();
+      assertThat(isShop(resuming)).isFalse();
+    } finally {
+      Files.writeString(file, before);
+      node.config().tls().refresh();
+    }
+  }
+
+  private static boolean isShop(SSLSocketFactory sockets) {
+    try (var client = RespClient.to(node.config().client().port(), sockets)) {
+      return client.ask("ACL WHOAMI").equals("'shop'");
+    } catch (UncheckedIOException refused) {
+      return false;
+    }
+  }
 }

@@ -68,6 +68,18 @@ record ClientDoor(int port, KeyspaceScope scope, Optional<TlsSettings> tls, bool
     return options;
   }
 
+  /** The handshake of a resumed session checks no certificate. It may have expired, or lost its authority. */
+  boolean refusesCertificate(NetSocket socket) {
+    if (tls.isEmpty() || tls.get().clientCertificates() == TlsSettings.Demand.NO) {
+      return false;
+    }
+    try {
+      return !tls.get().certificates().orElseThrow().acceptsClient(socket.sslSession().getPeerCertificates());
+    } catch (SSLPeerUnverifiedException none) {
+      return false;
+    }
+  }
+
   /** The user that the client's certificate names, if there is one who may log in. */
   Optional<User> user(NetSocket socket, UserTable users) {
     return tls.flatMap(TlsSettings::user).flatMap(rule -> name(socket).map(rule::matcher))

@@ -168,6 +168,10 @@ public final class ClientLoop {
       refuse(socket, Errors.PROTECTED_MODE);
       return;
     }
+    if (door.refusesCertificate(socket)) {
+      refuse(socket, "ERR the certificate of this TLS session is no longer accepted; begin a new session");
+      return;
+    }
     if (door.isSentinel() && clients.isIsolated() && cutOff.getAsBoolean()) {
       // Each client then asks its next Sentinel. Some do not after an error or nil.
       socket.close();
