@@ -156,7 +156,9 @@ public final class ClientConnection implements Caller {
           LOG.info("closing {}: the user {} is deleted or off, or may no longer listen to its channels",
               session.address, session.identity().user().name());
           end();
+          unblock();
         });
+    commands.endDeniedWait();
   }
 
   /** Whether the port of the client looks like a Redis server without a cluster. */
@@ -224,7 +226,7 @@ public final class ClientConnection implements Caller {
 
   @Override
   public boolean mayWait() {
-    return loop.clients().find(session.id).isPresent() && !hasHungUp() && !closing.isRetired();
+    return loop.clients().find(session.id).isPresent() && !isLeaving();
   }
 
   @Override
@@ -579,7 +581,7 @@ public final class ClientConnection implements Caller {
 
   void onPauseEnd() {
     checkHangUp();
-    if (!closed && commands.onPauseEnd()) {
+    if (!isClosing() && commands.onPauseEnd()) {
       readCommands();
     }
   }

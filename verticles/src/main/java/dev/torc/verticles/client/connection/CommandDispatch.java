@@ -41,6 +41,7 @@ import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -147,6 +148,15 @@ final class CommandDispatch {
 
   void onBlocked() {
     hasBlocked = true;
+    endDeniedWait();
+  }
+
+  /** The rules of a user may change while its command waits for an element. */
+  void endDeniedWait() {
+    if (awaited != null && !session.identity().isUnrestricted() && BlockingCommand.waits(awaited.command)
+        && denial(awaited.words, CommandTable.find(awaited.words)) instanceof Command.Refused refused) {
+      loop.clients().blocked().change(all -> all.end(session.id, Optional.of(RespValue.error(refused.error()))));
+    }
   }
 
   /** Whether the next command may be read now. If not, an earlier one must first be answered, or a pause must end. */

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AclCommandsTest extends SharedNode {
   private static final String PASSWORD = "correct-horse";
@@ -92,6 +94,21 @@ class AclCommandsTest extends SharedNode {
           "-NOPERM this user has no permissions to run the 'set' command");
       assertThat(client.ask("ACL SETUSER fay +set ~g*")).isEqualTo("+OK");
       assertThat(fay.askAll("GET g1", "SET f1 1")).containsExactly("nil", "+OK");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DELUSER joe, nil", "SETUSER joe off, nil", "SETUSER joe resetkeys, -NOPERM",
+      "SETUSER joe -blpop, -NOPERM"})
+  void aBlockedClientThatLosesItsRightsTakesNoElement(String change, String reply) {
+    client.ask("ACL SETUSER joe reset on >j ~jobs +@all");
+    try (var joe = node.connect()) {
+      joe.ask("AUTH joe j");
+      joe.send("BLPOP jobs 0");
+      node.awaitBlocked(1);
+      client.ask("ACL " + change);
+      assertThat(joe.read()).startsWith(reply);
+      assertThat(client.askAll("RPUSH jobs one", "LPOP jobs")).containsExactly(":1", "'one'");
     }
   }
 
