@@ -149,7 +149,7 @@ final class SnapshotSender implements KeyServer {
         connection);
   }
 
-  /** Runs a step in a scope of its own. The result fails after a fault, and if the client has left. */
+  /** Runs a step in a scope of its own. The result fails after a fault, and if the connection ends. */
   private CompletableFuture<RespValue> onLoop(Consumer<Consumer<RespValue>> step) {
     var result = new CompletableFuture<RespValue>();
     var scope = new CommandScope(scopes) {
@@ -159,8 +159,9 @@ final class SnapshotSender implements KeyServer {
       }
     };
     context.runOnContext(nothing -> scope.resume(() -> {
-      if (connection.isClosed()) {
-        throw new TransferException("the client has left");
+      // A closing connection drops the pieces, but would send the last mark.
+      if (connection.isClosing()) {
+        throw new TransferException("the connection ends");
       }
       step.accept(result::complete);
     }));

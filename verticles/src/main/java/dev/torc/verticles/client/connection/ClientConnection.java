@@ -210,7 +210,7 @@ public final class ClientConnection implements Caller {
   }
 
   /** Whether the connection is closed, or closes as soon as everything is answered. */
-  boolean isClosing() {
+  public boolean isClosing() {
     return closed || closing.isBegun();
   }
 
