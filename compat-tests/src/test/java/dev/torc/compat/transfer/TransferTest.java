@@ -115,6 +115,18 @@ class TransferTest {
   }
 
   @Test
+  void aBackupIsExportedWhateverTheLimitOfItsKeys() {
+    var key = "k".repeat(2_000);
+    try (var wide = Cluster.start("transfer-wide", 1, "client.max-key=4096")) {
+      assertThat(call(wide.port(0), "SET", key, "kept")).isEqualTo("OK");
+      assertSucceeds(Torc.run("backup", "wide", "--port", Integer.toString(wide.port(0))));
+      assertSucceeds(run("export", directory.resolve("dump.rdb"), wide.home(0).resolve("backups/wide")));
+    }
+    var copy = keep(RedisServer.start(with(OPEN, "--dir", directory.toString())));
+    assertThat(call(copy.port(), "GET", key)).isEqualTo("kept");
+  }
+
+  @Test
   @Tag("long")
   void eachKeyThatIsNotImportedIsNamed() {
     var source = keep(RedisServer.startRecent("redis", OPEN));

@@ -61,6 +61,9 @@ public final class BackupNode implements AutoCloseable {
         "torc.request.timeout", "1m", "torc.engine.low-space", "0", "torc.client.stop-delay", "0",
         "torc.log.level", "warn"));
     keys.put("torc.sentinel.port", "off");
+    // A backup does not name the limits of its cluster, which may be above the defaults.
+    keys.put("torc.client.max-key", "64 KiB");
+    keys.put("torc.client.output-limit", "1 GiB");
     return NodeConfig.of(keys);
   }
 
