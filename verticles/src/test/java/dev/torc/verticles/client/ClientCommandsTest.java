@@ -73,6 +73,26 @@ class ClientCommandsTest extends SharedNode {
   }
 
   @Test
+  void aPauseOfWritesHoldsScriptsAndOpenTransactions() {
+    try (var script = node.connect(); var transaction = node.connect()) {
+      transaction.askAll("MULTI", "INCR paused");
+      client.ask("CLIENT PAUSE 600000 WRITE");
+      try {
+        script.send("EVAL redis.call('INCR',KEYS[1]) 1 paused");
+        transaction.send("EXEC");
+        for (int i = 0; i < 100; i++) {
+          assertThat(client.ask("EVAL_RO return(redis.call('GET',KEYS[1])) 1 paused")).isEqualTo("nil");
+        }
+      } finally {
+        client.ask("CLIENT UNPAUSE");
+      }
+      script.read();
+      transaction.read();
+      assertThat(client.ask("GET paused")).isEqualTo("'2'");
+    }
+  }
+
+  @Test
   void aPauseOfAllCommandsEndsByItself() {
     try (var other = node.connect()) {
       assertThat(other.ask("PING")).isEqualTo("+PONG");

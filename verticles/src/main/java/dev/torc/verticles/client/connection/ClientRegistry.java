@@ -2,7 +2,10 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.verticles.client.memory.CommandQueue;
 import dev.torc.verticles.client.memory.StrangerHold;
 import dev.torc.verticles.client.socket.AcceptGate;
 import java.util.Comparator;
@@ -20,6 +23,7 @@ public final class ClientRegistry {
   /** So many connections may be open for a moment beyond the limit, until they are refused. */
   public static final int REFUSED = 64;
   private static final long FREE_INPUT_BYTES = 2 << 10;
+  private static final List<String> PAUSED_AS_WRITES = List.of("eval", "evalsha", "fcall", "publish", "spublish");
 
   private final ConcurrentSkipListMap<Long, ClientConnection> connections = new ConcurrentSkipListMap<>();
   /** Those whose clients have to log in. */
@@ -200,13 +204,18 @@ public final class ClientRegistry {
    * The time for which the command must wait; 0 if it may run. CLIENT UNPAUSE always runs, because otherwise it could
    * not end a long pause.
    */
-  long pausedMillis(CommandSpec command, Command parsed, long nowMillis) {
+  long pausedMillis(CommandSpec command, Command parsed, CommandQueue transaction, long nowMillis) {
     var current = pause.get();
     if (current.endMillis() <= nowMillis || parsed instanceof ConnectionCommand.ClientUnpause) {
       return 0;
     }
-    boolean waits = current.all() || command != null && command.flags().contains("write");
+    boolean waits = current.all() || mayWrite(command)
+        || (parsed instanceof TransactionCommand.Exec && transaction.hasAny(it -> mayWrite(CommandTable.find(it))));
     return waits ? current.endMillis() - nowMillis : 0;
+  }
+
+  private static boolean mayWrite(CommandSpec command) {
+    return command != null && (command.flags().contains("write") || PAUSED_AS_WRITES.contains(command.name()));
   }
 
   /**

@@ -312,7 +312,7 @@ final class CommandDispatch {
       return true;
     }
     long millis = loop.clients().mayBePaused()
-        ? loop.clients().pausedMillis(spec, command, SystemClock.steadyWallMillis())
+        ? loop.clients().pausedMillis(spec, command, transaction, SystemClock.steadyWallMillis())
         : 0;
     if (millis > 0) {
       held = words;

@@ -9,6 +9,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The commands of one connection between MULTI and EXEC. The replies are those of Redis. */
 public final class CommandQueue {
@@ -47,6 +48,11 @@ public final class CommandQueue {
   }
 
   public boolean isOpen() { return commands != null; }
+
+  /** Whether the words of a queued command pass the test. */
+  public boolean hasAny(Predicate<List<Bytes>> test) {
+    return commands != null && commands.stream().anyMatch(test);
+  }
 
   /**
    * What runs now in place of the command.
