@@ -154,4 +154,11 @@ class ClientCommandsTest extends SharedNode {
         "CLIENT TRACKING off", "PING", "PING hello", "ECHO hello", "PUBSUB NUMPAT", "FUNCTION FLUSH"))
         .containsExactly("+OK", "+OK", "+OK", "+OK", "+OK", "+OK", "+PONG", "'hello'", "'hello'", ":0", "+OK");
   }
+
+  @Test
+  void theWaitForAReplyIsNoIdleTime() {
+    var line = client.askAll("BLPOP none-such 2.5", "CLIENT INFO").getLast();
+    var ageAndIdle = line.split(" (age|idle|flags)=", -1);
+    assertThat(Long.parseLong(ageAndIdle[2])).as(line).isLessThan(Long.parseLong(ageAndIdle[1]));
+  }
 }

@@ -292,7 +292,7 @@ public final class ClientConnection implements Caller {
     long unread = limits.unreadTimeoutMillis();
     checkHangUp();
     if (idle > 0 && !commands.isHeld() && !listener.isActive() && !messages.isMonitor() && pipeline.isEmpty()
-        && nowMillis - session.lastActiveMillis > idle) {
+        && outlet.unsentBytes() == 0 && nowMillis - session.lastActiveMillis > idle) {
       LOG.debug("closing {}: idle", session.address);
       drop();
     } else if (patience > 0 && !paused && partialSinceMillis > 0 && nowMillis - partialSinceMillis > patience) {
@@ -618,6 +618,7 @@ public final class ClientConnection implements Caller {
     if (closed) {
       return reply;
     }
+    session.lastActiveMillis = loop.nowMillis();
     var refusal = output.add(ticket, reply, onlyReads, reservedBytes, outputLimitBytes());
     if (refusal == OutcomeReplies.NO_ROOM) {
       loop.clients().reclaim(ClientConnection::replyBytes, loop.limits().replyLimitBytes());
