@@ -59,7 +59,12 @@ public final class CommandParser {
         AdminLimits.check(spec, words);
       }
       checkKeys(spec.keys(), words);
-      return spec.parsing().parse(words);
+      var command = spec.parsing().parse(words);
+      if (spec.keySpecs().size() > 1) {
+        // An option such as STORE names a key outside of the range.
+        command.keys().forEach(this::checkKey);
+      }
+      return command;
     } catch (RefusedException e) {
       return new Command.Refused(e.getMessage());
     }
