@@ -2,6 +2,8 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.protocol.Bytes;
+import dev.torc.script.value.Sha1;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import dev.torc.verticles.SharedNode;
@@ -77,6 +79,16 @@ class ScriptTest extends SharedNode {
   void aPipelinedCallFindsTheScriptThatWasLoadedBeforeIt() {
     client.send("SCRIPT LOAD return\t4711", "EVALSHA 5ad930a57e49561af655385922b280bb222b5f38 0");
     assertThat(client.read(2)).containsExactly("'5ad930a57e49561af655385922b280bb222b5f38'", ":4711");
+  }
+
+  @Test
+  void aPipelinedCallFindsTheScriptOfAnEarlierEval() {
+    for (int i = 0; i < 5; i++) {
+      var text = "local\tx=0;" + "x=x+1;".repeat(2_000) + "return\t" + i;
+      var call = "EVALSHA " + Sha1.of(Bytes.of(text).array()) + " 0";
+      assertThat(client.askAll("EVAL " + text + " 0", call, "MULTI", call, "EXEC"))
+          .containsExactly(":" + i, ":" + i, "+OK", "+QUEUED", "[:" + i + "]");
+    }
   }
 
   @Test

@@ -60,6 +60,8 @@ public final class Line extends CommandScope {
   /** Null unless a request is in flight. */
   private Admission.Ticket ticket;
   private boolean isScheduled;
+  /** How many places have a deferred step. */
+  private int deferred;
   /** Whether the executor of the last request has lacked the text of a script. */
   private boolean sendsTexts;
   /** The readers at other nodes that were known when the last request left. */
@@ -77,6 +79,8 @@ public final class Line extends CommandScope {
     private ProgramWork work;
     private Consumer<ProgramResult> onResult;
     private Consumer<Outcome> onError;
+    /** Null unless it waits for the programs of earlier commands. */
+    private Action deferredStep;
     private boolean isSent;
     private boolean goesAlone;
     private boolean hasLeft;
@@ -98,6 +102,13 @@ public final class Line extends CommandScope {
       onError = error;
       work = next;
       isSent = false;
+      schedule();
+    }
+
+    /** Runs the step when each earlier command has its program, or has left. */
+    public void afterEarlierPrograms(Action step) {
+      deferredStep = step;
+      deferred++;
       schedule();
     }
 
@@ -174,10 +185,27 @@ public final class Line extends CommandScope {
     }
   }
 
+  private void runDeferred() {
+    for (var place : List.copyOf(places)) {
+      var step = place.deferredStep;
+      if (step != null) {
+        place.deferredStep = null;
+        deferred--;
+        place.resume(step);
+      }
+      if (place.work == null && !place.hasLeft) {
+        return;
+      }
+    }
+  }
+
   // ---- requests
 
   private void send() {
     isScheduled = false;
+    if (deferred > 0) {
+      runDeferred();
+    }
     while (!places.isEmpty() && places.peek().hasLeft) {
       places.poll();
     }

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
@@ -31,10 +32,10 @@ final class ScriptCalls {
    * @param command EVAL, EVALSHA or FCALL
    * @param failed gets the error of the command
    */
-  void find(Command command, Consumer<Found> next, Consumer<RespValue> failed) {
+  void find(Command command, Line.Place place, Consumer<Found> next, Consumer<RespValue> failed) {
     switch (command) {
       case ScriptCommand.Eval eval when eval.isSha() ->
-        scripts.find(eval.script(), known -> check(eval, known, next, failed), failed);
+        findBySha(eval.script(), place, known -> check(eval, known, next, failed), failed);
       case ScriptCommand.Eval eval -> scripts.compile(eval.script(), known -> check(eval, known, next, failed), failed);
       case FunctionCommand.Call call -> functions.find(call,
           found -> next.accept(new Found(new Program.Call(found.library().sha1(), found.function().name(),
@@ -43,6 +44,12 @@ final class ScriptCalls {
           failed);
       default -> throw new IllegalArgumentException("it runs no script: " + command);
     }
+  }
+
+  /** An earlier EVAL of the pipeline may still compile the script. */
+  private void findBySha(Bytes sha, Line.Place place, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
+    scripts.find(sha, next, error -> place
+        .afterEarlierPrograms(() -> scripts.cached(sha).ifPresentOrElse(next, () -> failed.accept(error))));
   }
 
   private static void check(ScriptCommand.Eval eval, Scripts.Known known, Consumer<Found> next,

@@ -79,7 +79,7 @@ public final class ScriptCommands {
       reply.accept(RespValue.error(refusal.get()));
       return;
     }
-    keys.lines().enter(connection, by, reply, place -> calls.find(command, found -> {
+    keys.lines().enter(connection, by, reply, place -> calls.find(command, place, found -> {
       var call = found.call();
       place.send(keys.work(call, declared, Map.of(call.sha1(), found.text()), call.isReadOnly(), by), result -> {
         ScriptCalls.logDenials(result, connection, by);

@@ -93,6 +93,10 @@ final class StoredScripts {
     return lastSha1;
   }
 
+  Optional<Scripts.Known> cached(Bytes sha) {
+    return scripts.find(sha);
+  }
+
   void find(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
     var known = scripts.find(sha);
     if (known.isPresent()) {

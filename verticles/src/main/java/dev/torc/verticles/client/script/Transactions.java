@@ -173,7 +173,7 @@ final class Transactions {
       var command = commands.get(step);
       declared.addAll(KeyCommands.keys(command, database));
       if (ProgramSteps.isCall(command)) {
-        calls.find(command, found -> {
+        calls.find(command, place, found -> {
           steps.add(found.call());
           texts.put(found.call().sha1(), found.text());
           onlyReads &= found.call().isReadOnly();
