@@ -11,6 +11,9 @@ import java.util.SequencedMap;
 /** The libraries that exist at the same time. No two of them register a function of the same name. */
 public final class FunctionLibraries {
   public static final FunctionLibraries NONE = new FunctionLibraries(List.of());
+  /** Code can compute names and descriptions, so the limit of its text does not bound them. */
+  private static final long MAX_COMPUTED_BYTES = 10 << 20;
+  private static final long FUNCTION_BYTES = 100;
 
   private final List<FunctionLibrary> all;
   /** By their names in lower case, because FCALL does not distinguish upper and lower case. */
@@ -58,7 +61,17 @@ public final class FunctionLibraries {
     }
     var next = new ArrayList<>(without(added.name()));
     next.add(added);
+    if (next.stream().mapToLong(FunctionLibraries::computedBytes).sum() > MAX_COMPUTED_BYTES) {
+      throw new ScriptException("the names and descriptions of all functions need over " + MAX_COMPUTED_BYTES
+          + " bytes more than their code");
+    }
     return new FunctionLibraries(next);
+  }
+
+  private static long computedBytes(FunctionLibrary library) {
+    long bytes = library.functions().stream()
+        .mapToLong(it -> FUNCTION_BYTES + it.name().length() + it.description().map(Bytes::size).orElse(0)).sum();
+    return Math.max(0, bytes - library.text().size());
   }
 
   /** @throws ScriptException if there is no such library */

@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.script.code.Parser;
 import dev.torc.script.code.Prototype;
 import dev.torc.script.code.SyntaxError;
+import dev.torc.script.host.End;
 import dev.torc.script.host.RunStopped;
 import dev.torc.script.host.ScriptFlag;
 import dev.torc.script.host.ScriptHost;
@@ -75,7 +76,7 @@ public final class FunctionLibrary {
         throw failed(Libraries.message(error, machine));
       }
     } catch (RunStopped stopped) {
-      throw failed("ERR FUNCTION LOAD timeout");
+      throw failed(stopped.end() == End.MEMORY ? "ERR " + stopped.getMessage() : "ERR FUNCTION LOAD timeout");
     } catch (StackOverflowError tooDeep) {
       throw failed("ERR stack overflow");
     }

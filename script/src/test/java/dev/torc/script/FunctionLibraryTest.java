@@ -54,6 +54,24 @@ class FunctionLibraryTest {
   }
 
   @Test
+  void registeredFunctionsCountAgainstTheMemory() {
+    var loop = "#!lua name=a\nlocal s = 'x' for i = 1, 16 do s = s .. s end for i = 1, 200 do local own = s .. i ";
+    var described = Bytes
+        .of(loop + "redis.register_function{function_name='f' .. i, callback=function() end, description=own} end");
+    var enclosed = Bytes.of(loop + "redis.register_function('f' .. i, function() return own end) end");
+    for (var text : List.of(described, enclosed)) {
+      assertThatThrownBy(() -> loadWithin(text, 1 << 20)).hasMessageContaining("bytes of memory");
+    }
+    var large = loadWithin(described, 64 << 20);
+    assertThatThrownBy(() -> FunctionLibraries.NONE.with(large, false)).hasMessageContaining("names and descriptions");
+  }
+
+  private static FunctionLibrary loadWithin(Bytes text, long memoryBytes) {
+    var input = new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, memoryBytes);
+    return FunctionLibrary.load(text, input, new MemoryStore());
+  }
+
+  @Test
   void twoLibrariesCannotHaveAFunctionOfTheSameName() {
     var one = FunctionLibraries.NONE.with(LIBRARY, false);
     assertThat(one.find(Bytes.of("COUNT")).orElseThrow().library()).isSameAs(LIBRARY);

@@ -1,8 +1,10 @@
 package dev.torc.script.library;
 
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.machine.LibraryState;
+import dev.torc.script.value.LiveValues;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,6 +21,14 @@ final class RunState implements LibraryState {
 
   RunState(int seed) {
     random = new RandomNumbers(seed);
+  }
+
+  @Override
+  public void reach(LiveValues live) {
+    for (var function : functions) {
+      live.add(function.body());
+      live.addBytes((long) function.name().length() + function.description().map(Bytes::size).orElse(0));
+    }
   }
 
   static RunState of(Arguments in) {

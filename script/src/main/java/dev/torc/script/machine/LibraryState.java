@@ -1,4 +1,9 @@
 package dev.torc.script.machine;
 
-/** What the libraries keep during a run. The machine only holds it. */
-public interface LibraryState {}
+import dev.torc.script.value.LiveValues;
+
+/** What the libraries keep during a run. The machine holds it, and counts its memory. */
+public interface LibraryState {
+  /** Names the values that it keeps. */
+  void reach(LiveValues live);
+}

@@ -82,6 +82,7 @@ public final class Machine {
   }
 
   private void roots(LiveValues live) {
+    state.reach(live);
     live.add(globals);
     live.add(coroutine);
     deepest = frame == null ? 0 : frame.level;
