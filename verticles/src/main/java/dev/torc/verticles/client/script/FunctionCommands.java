@@ -62,7 +62,8 @@ final class FunctionCommands {
     this.maxBytes = maxBytes;
   }
 
-  void run(FunctionCommand command, Consumer<RespValue> reply) {
+  /** @param isBroadcast whether the client sends each change to all nodes, so that it may be applied already */
+  void run(FunctionCommand command, boolean isBroadcast, Consumer<RespValue> reply) {
     switch (command) {
       case FunctionCommand.Call call -> throw new IllegalArgumentException("a program runs it");
       case FunctionCommand.Load load -> {
@@ -70,12 +71,15 @@ final class FunctionCommands {
         change(known -> {
           var library = functions.load(load.code());
           name[0] = library.name();
-          return known.with(library, load.replaces());
+          return known.with(library, load.replaces() || (isBroadcast && holds(known, library)));
         }, () -> RespValue.bulk(name[0]), reply);
       }
-      case FunctionCommand.Delete delete -> change(known -> known.delete(delete.library().text()), reply);
+      case FunctionCommand.Delete delete -> {
+        var name = delete.library().text();
+        change(known -> isBroadcast && known.library(name).isEmpty() ? known : known.delete(name), reply);
+      }
       case FunctionCommand.Flush flush -> change(known -> FunctionLibraries.NONE, reply);
-      case FunctionCommand.Restore restore -> change(known -> restored(restore, known), reply);
+      case FunctionCommand.Restore restore -> change(known -> restored(restore, known, isBroadcast), reply);
       case FunctionCommand.Libraries asked -> read(reply, known -> listed(known.libraries(), asked));
       case FunctionCommand.Dump dump -> read(reply, known -> RespValue.bulk(dump(known.libraries())));
       case FunctionCommand.Stats stats -> read(reply, known -> stats(known.libraries()));
@@ -188,11 +192,16 @@ final class FunctionCommands {
     return DumpPayload.ofLibraries(libraries.all().stream().map(FunctionLibrary::text).toList());
   }
 
-  private FunctionLibraries restored(FunctionCommand.Restore restore, FunctionLibraries known) {
+  private static boolean holds(FunctionLibraries known, FunctionLibrary library) {
+    return known.library(library.name()).filter(it -> it.text().equals(library.text())).isPresent();
+  }
+
+  private FunctionLibraries restored(FunctionCommand.Restore restore, FunctionLibraries known, boolean isBroadcast) {
     var next = restore.policy() == FunctionCommand.Policy.FLUSH ? FunctionLibraries.NONE : known;
     for (var text : DumpPayload.readLibraries(restore.payload(), maxBytes)) {
       var library = functions.load(text);
-      if (restore.policy() != FunctionCommand.Policy.REPLACE && next.library(library.name()).isPresent()) {
+      if (restore.policy() != FunctionCommand.Policy.REPLACE && next.library(library.name()).isPresent()
+          && !(isBroadcast && holds(next, library))) {
         throw new IllegalArgumentException("ERR Library " + library.name() + " already exists");
       }
       next = next.with(library, true);

@@ -1,0 +1,36 @@
+package dev.torc.verticles.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.verticles.OneNode;
+import dev.torc.verticles.RespClient;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BroadcastFunctionsTest {
+  @TempDir
+  Path directory;
+
+  private static String load(RespClient client, int result) {
+    client.sendRaw("FUNCTION LOAD \"#!lua name=app\\nredis.register_function('f', function() return " + result
+        + " end)\"\r\n");
+    return client.read();
+  }
+
+  @Test
+  void aClusterClientMayRepeatAChangeForEachNode() {
+    int port = OneNode.freePorts(1)[0];
+    try (var node = OneNode.start(directory, Map.of("client.cluster-port", "" + port));
+        var standalone = node.connect();
+        var client = RespClient.to(port)) {
+      assertThat(load(client, 1)).isEqualTo("'app'");
+      assertThat(load(client, 1)).isEqualTo("'app'");
+      assertThat(load(client, 2)).contains("already exists");
+      assertThat(load(standalone, 1)).contains("already exists");
+      assertThat(client.askAll("FUNCTION DELETE app", "FUNCTION DELETE app")).containsOnly("+OK");
+      assertThat(standalone.ask("FUNCTION DELETE app")).contains("not found");
+    }
+  }
+}
