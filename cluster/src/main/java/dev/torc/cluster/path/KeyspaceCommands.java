@@ -39,6 +39,8 @@ import java.util.stream.Stream;
 public final class KeyspaceCommands {
   private static final int PAGE = 1000;
   private static final int MOST_PER_SCAN = 10_000;
+  /** The objects of one name in a reply. */
+  private static final long LISTED_KEY_BYTES = 64;
 
   private final KeyRequests requests;
   private final long keysLimitBytes;
@@ -56,7 +58,8 @@ public final class KeyspaceCommands {
       case KeyspaceCommand.DbSize size -> count(new Request.CountAll(database, slots), by, reply);
       case KeyspaceCommand.KvSize size -> count(new Request.CountAll(database, SlotRange.ALL), by, reply);
       case KeyspaceCommand.CountKeysInSlot slot -> count(new Request.CountHere(database, only(slot.slot())), by, reply);
-      case KeyspaceCommand.KeysInSlot slot -> keysInSlot(slot, by, reply);
+      case KeyspaceCommand.KeysInSlot slot ->
+        keysInSlot(slot, new ScanPoint(slot.slot(), 0), new ArrayList<>(), by, reply);
       case KeyspaceCommand.Keys keys ->
         new Listing(page(slots, 0, PAGE, Optional.of(keys.pattern()), by), by, reply).next();
       case KeyspaceCommand.RandomKey random -> randomKey(page(slots, 0, 1, Optional.empty(), by), by, reply);
@@ -83,17 +86,25 @@ public final class KeyspaceCommands {
             : OutcomeReplies.error(outcome)));
   }
 
-  private void keysInSlot(KeyspaceCommand.KeysInSlot command, ConnectionTerms by, Consumer<RespValue> reply) {
-    int limit = (int) Math.min(command.count(), MOST_PER_SCAN);
-    if (limit == 0) {
-      reply.accept(RespValue.EMPTY_ARRAY);
+  /** @param found the keys of the earlier pages */
+  private void keysInSlot(KeyspaceCommand.KeysInSlot command, ScanPoint from, List<RespValue> found, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    long wanted = command.count() - found.size();
+    if (wanted == 0 || from.isEnd()) {
+      reply.accept(RespValue.array(found));
       return;
     }
-    var from = new ScanPoint(command.slot(), 0);
-    requests.ask(new Request.ScanHere(by.database(), only(command.slot()), from, limit), by, outcome -> reply.accept(
-        outcome instanceof Outcome.Listed listed
-            ? bulks(listed.keys().stream().limit(limit).map(Key::bytes))
-            : OutcomeReplies.error(outcome)));
+    int limit = (int) Math.min(wanted, MOST_PER_SCAN);
+    requests.ask(new Request.ScanHere(by.database(), only(command.slot()), from, limit), by, outcome -> {
+      if (!(outcome instanceof Outcome.Listed listed)) {
+        reply.accept(OutcomeReplies.error(outcome));
+        return;
+      }
+      var names = listed.keys().stream().limit(wanted).map(Key::bytes).toList();
+      by.memory().charge(names.stream().mapToLong(name -> LISTED_KEY_BYTES + name.size()).sum());
+      names.forEach(name -> found.add(RespValue.bulk(name)));
+      keysInSlot(command, listed.next(), found, by, reply);
+    });
   }
 
   /** KEYS: collects all keys that match, page by page. Each page is encoded at once, which needs the least memory. */

@@ -112,6 +112,14 @@ class KeyspaceCommandsTest extends SharedNode {
   }
 
   @Test
+  void aSlotListsAsManyKeysAsItsClientAsksFor() {
+    assertThat(client.ask("MSET " + String.join(" 1 ", names("{t}", 10_010)) + " 1")).isEqualTo("+OK");
+    var listing = "CLUSTER GETKEYSINSLOT " + client.ask("CLUSTER KEYSLOT {t}").substring(1);
+    assertThat(client.ask(listing + " 10005").split(", ", -1)).hasSize(10_005);
+    assertThat(client.ask(listing + " 20000").split(", ", -1)).hasSize(10_010);
+  }
+
+  @Test
   void aFlushLeavesNothingAndWhatComesAfterItStays() {
     fill(1_500);
     assertThat(client.askAll("FLUSHDB", "DBSIZE", "SET after 1", "KEYS *"))
