@@ -40,6 +40,10 @@ final class FunctionCommands {
   private static final Key RECORD = Key.of(Key.LAST_DATABASE, Bytes.of("functions"));
   private static final int MOST_ATTEMPTS = 20;
   private static final RespValue BUSY = ErrorCode.BUSY.error("too many scripts are waiting");
+  /** The only edit that may drop libraries which this node cannot load. */
+  private static final UnaryOperator<FunctionLibraries> FLUSH = known -> FunctionLibraries.NONE;
+  private static final RespValue UNREADABLE = ErrorCode.ERR
+      .error("this node cannot load the stored libraries, so it changes none; see its log, or use another node");
 
   private final Functions functions;
   private final ScriptThreads threads;
@@ -78,7 +82,7 @@ final class FunctionCommands {
         var name = delete.library().text();
         change(known -> isBroadcast && known.library(name).isEmpty() ? known : known.delete(name), reply);
       }
-      case FunctionCommand.Flush flush -> change(known -> FunctionLibraries.NONE, reply);
+      case FunctionCommand.Flush flush -> change(FLUSH, reply);
       case FunctionCommand.Restore restore -> change(known -> restored(restore, known, isBroadcast), reply);
       case FunctionCommand.Libraries asked -> read(reply, known -> listed(known.libraries(), asked));
       case FunctionCommand.Dump dump -> read(reply, known -> RespValue.bulk(dump(known.libraries())));
@@ -157,6 +161,9 @@ final class FunctionCommands {
       var before = functions.known();
       if (!before.stored().equals(stored(record))) {
         return again;
+      }
+      if (!before.isCurrent() && !edit.equals(FLUSH)) {
+        return () -> reply.accept(UNREADABLE);
       }
       try {
         var after = dump(edit.apply(before.libraries()));

@@ -25,10 +25,13 @@ public final class Functions {
   private long reads;
   /** The number of the read that has found the known libraries. An earlier read may end later. */
   private long knownRead;
-  private volatile Known known = new Known(Bytes.EMPTY, FunctionLibraries.NONE);
+  private volatile Known known = new Known(Bytes.EMPTY, FunctionLibraries.NONE, true);
 
-  /** @param stored the same libraries in the form of FUNCTION DUMP, as the cluster keeps them; empty if it has none */
-  record Known(Bytes stored, FunctionLibraries libraries) {}
+  /**
+   * @param stored the same libraries in the form of FUNCTION DUMP, as the cluster keeps them; empty if it has none
+   * @param isCurrent false if this node cannot load the stored libraries, and keeps earlier ones
+   */
+  record Known(Bytes stored, FunctionLibraries libraries, boolean isCurrent) {}
 
   /** The code of a library calls no commands. */
   private record Loading(long endNanos) implements ScriptHost {
@@ -89,18 +92,19 @@ public final class Functions {
     }
   }
 
-  /** Takes over what the cluster has stored. */
+  /** Takes over what the cluster has stored. Its writer may have had a higher limit. */
   void learn(Bytes stored, long read, int maxBytes) {
     var libraries = FunctionLibraries.NONE;
+    int limitBytes = Math.max(maxBytes, stored.size());
     try {
-      for (var text : stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, maxBytes)) {
+      for (var text : stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, limitBytes)) {
         libraries = libraries.with(find(Sha1.of(text.array())).orElseGet(() -> load(text)), false);
       }
-      take(new Known(stored, libraries), read);
+      take(new Known(stored, libraries, true), read);
     } catch (ScriptException | IllegalArgumentException ofAnotherRelease) {
       LOG.warn("this release cannot read the libraries of functions, and keeps those that it has: {}",
           ofAnotherRelease.getMessage());
-      take(new Known(stored, known.libraries), read);
+      take(new Known(stored, known.libraries, false), read);
     }
   }
 }

@@ -1,0 +1,33 @@
+package dev.torc.verticles.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.verticles.OneNode;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoredFunctionsTest {
+  @TempDir
+  Path directory;
+
+  /** @param padding the size of a comment in the library */
+  private static String load(String name, int padding) {
+    return "FUNCTION LOAD \"#!lua name=" + name + "\\nredis.register_function('" + name
+        + "', function() return 7 end) --" + "x".repeat(padding) + "\"\r\n";
+  }
+
+  @Test
+  void aLowerLimitLosesNoLibrary() {
+    try (var node = OneNode.start(directory); var client = node.connect()) {
+      client.sendRaw(load("large", 5_000));
+      assertThat(client.read()).isEqualTo("'large'");
+    }
+    try (var node = OneNode.start(directory, Map.of("client.max-bulk", "1 KiB")); var client = node.connect()) {
+      client.sendRaw(load("small", 0));
+      assertThat(client.read()).startsWith("-ERR all libraries together have at most");
+      assertThat(client.ask("FCALL large 0")).isEqualTo(":7");
+    }
+  }
+}
