@@ -7,7 +7,8 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.wire.record.RecordCodec;
-import dev.torc.engine.table.Table;
+import dev.torc.engine.table.KeyCursor;
+import dev.torc.engine.table.ShortPage;
 import dev.torc.engine.table.Tables;
 import java.util.ArrayList;
 import org.rocksdb.RocksDBException;
@@ -19,13 +20,18 @@ final class LeafScan {
   private LeafScan() {}
 
   static TreeAnswer.Digested page(Digests digests, ReplicaCounts counts, Tables tables) throws RocksDBException {
+    return ShortPage.read(tables, digests.from(), digests.to(), true,
+        (records, next) -> page(digests, counts, records, next));
+  }
+
+  private static TreeAnswer.Digested page(Digests digests, ReplicaCounts counts, KeyCursor records, ScanPoint next)
+      throws RocksDBException {
     var keys = new ArrayList<TreeAnswer.Digest>();
     int looks = 0;
     long bytes = 0;
     long valueBytes = 0;
     ScanPoint last = null;
-    try (var records = tables.keys(Table.RECORDS, digests.to())) {
-      for (records.seek(digests.from()); records.isValid(); records.next()) {
+    for (records.seek(digests.from()); records.isValid(); records.next()) {
         var key = records.key();
         var here = records.point();
         if (!here.equals(last)
@@ -41,7 +47,6 @@ final class LeafScan {
           keys.add(new TreeAnswer.Digest(key, RecordHash.of(key, RecordCodec.decode(value))));
         }
       }
-      return new TreeAnswer.Digested(keys, ScanPoint.END);
-    }
+      return new TreeAnswer.Digested(keys, next);
   }
 }

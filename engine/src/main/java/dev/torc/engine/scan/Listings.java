@@ -51,7 +51,7 @@ public final class Listings {
 
   public StoreAnswer keys(Scan scan, Moment now, Tables tables) {
     return answer("a page of keys", () -> {
-      var page = new RecordScan(scan, now.wallMillis()).page(tables);
+      var page = RecordScan.page(scan, now.wallMillis(), tables);
       return database.book().marked(page, scan.ranges(), scan.from(), page.next());
     });
   }

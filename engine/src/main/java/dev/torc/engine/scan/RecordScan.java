@@ -3,10 +3,12 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer.Page;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.Scan;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.KeyCursor;
+import dev.torc.engine.table.ShortPage;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.util.ArrayList;
@@ -30,16 +32,26 @@ final class RecordScan {
   private long bytes;
   private ScanPoint last;
 
-  RecordScan(Scan scan, long wallMillis) {
+  private RecordScan(Scan scan, long wallMillis) {
     this.scan = scan;
     this.wallMillis = wallMillis;
   }
 
-  Page page(Tables tables) throws RocksDBException {
+  /** Only background work scans the elements. */
+  static Page page(Scan scan, long wallMillis, Tables tables) throws RocksDBException {
+    if (scan.database() == StoreStep.ELEMENTS) {
+      return ShortPage.read(tables, scan.from(), ScanPoint.END, false,
+          (records, next) -> new RecordScan(scan, wallMillis).page(records, null, next));
+    }
     boolean hasIndex = OtherKeys.has(scan.database()) && tables.summarized().isAllDone();
     try (var records = tables.keys(Table.RECORDS, scan);
         var index = hasIndex ? new OtherKeys(scan.database(), tables) : null) {
-      boolean sought = false;
+      return new RecordScan(scan, wallMillis).page(records, index, ScanPoint.END);
+    }
+  }
+
+  private Page page(KeyCursor records, OtherKeys index, ScanPoint next) throws RocksDBException {
+    boolean sought = false;
       for (var range : scan.ranges()) {
         if (range.to() < scan.from().slot()) {
           continue;
@@ -58,8 +70,7 @@ final class RecordScan {
           return new Page(keys, stop);
         }
       }
-      return new Page(keys, ScanPoint.END);
-    }
+      return new Page(keys, next);
   }
 
   /**

@@ -22,14 +22,15 @@ public final class KeyCursor implements AutoCloseable {
    * @param end no entry from this point on is read
    * @param withFirst whether keys of database 0 are read
    * @param withOthers whether all other keys are read
+   * @param maxPassed a move fails as incomplete after so many deleted or overwritten entries; 0 for no limit
    */
-  KeyCursor(Tables tables, Table table, ScanPoint end, boolean withFirst, boolean withOthers) {
+  KeyCursor(Tables tables, Table table, ScanPoint end, boolean withFirst, boolean withOthers, int maxPassed) {
     values = tables.journal().values(table);
     if (withFirst) {
-      groups.add(new Group(tables, table, end, false));
+      groups.add(new Group(tables, table, end, false, maxPassed));
     }
     if (withOthers) {
-      groups.add(new Group(tables, table, end, true));
+      groups.add(new Group(tables, table, end, true, maxPassed));
     }
     current = groups.getFirst();
   }
@@ -90,10 +91,11 @@ public final class KeyCursor implements AutoCloseable {
     /** Null behind the last entry. */
     private byte[] key;
 
-    private Group(Tables tables, Table table, ScanPoint end, boolean isOutside) {
+    private Group(Tables tables, Table table, ScanPoint end, boolean isOutside, int maxPassed) {
       this.isOutside = isOutside;
       this.end = new Slice(DiskKey.of(end, isOutside));
-      this.options = new ReadOptions().setVerifyChecksums(true).setFillCache(false).setIterateUpperBound(this.end);
+      this.options = new ReadOptions().setVerifyChecksums(true).setFillCache(false).setIterateUpperBound(this.end)
+          .setMaxSkippableInternalKeys(maxPassed);
       this.entries = tables.iterate(table, options);
     }
 

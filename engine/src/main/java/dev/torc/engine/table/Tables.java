@@ -295,18 +295,22 @@ public final class Tables implements AutoCloseable {
 
   /** As {@link #keys(Table)}, up to this point. */
   public KeyCursor keys(Table table, ScanPoint end) {
-    return new KeyCursor(this, table, end, true, hasOthers);
+    return new KeyCursor(this, table, end, true, hasOthers, 0);
+  }
+
+  boolean hasOthers() {
+    return hasOthers;
   }
 
   /** As {@link #keys(Table, ScanPoint)}, without the keys of database 0. */
   public KeyCursor others(Table table, ScanPoint end) {
-    return new KeyCursor(this, table, end, false, true);
+    return new KeyCursor(this, table, end, false, true, 0);
   }
 
   /** As {@link #keys(Table)}, without keys that are only in other databases. */
   public KeyCursor keys(Table table, Scan scan) {
     return new KeyCursor(this, table, ScanPoint.END, scan.includes(0),
-        scan.database() != 0 && (hasOthers || !scan.includes(0)));
+        scan.database() != 0 && (hasOthers || !scan.includes(0)), 0);
   }
 
   /** Whether the database has the table. Only an optional one may be missing. */
