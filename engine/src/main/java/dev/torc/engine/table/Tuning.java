@@ -29,7 +29,9 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 public final class Tuning implements AutoCloseable {
   private static final long MEGABYTE = 1 << 20;
   private static final int BLOOM_BITS = 10;
-  private static final int BLOCK_BYTES = 4 << 10;
+  /** Scans, flushes and compactions pay for each block. A read that misses the caches pays for its bytes. */
+  private static final int BLOCK_BYTES = 8 << 10;
+  private static final int INDEX_PART_BYTES = 4 << 10;
   /** Values of this size and more are written to blob files, which compaction does not copy. */
   private static final int BLOB_BYTES = 16_000;
   /** The tables whose large values are in blob files that {@link BlobCleaning} empties. */
@@ -156,9 +158,9 @@ public final class Tuning implements AutoCloseable {
         .setBlockSize(BLOCK_BYTES).setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true).setPinL0FilterAndIndexBlocksInCache(true)
         .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash);
-    // Indexes and filters have parts of one block. If they do not all fit into the cache, a read loads one part and not
+    // Indexes and filters have small parts. If they do not all fit into the cache, a read loads one part and not
     // the whole index of a file.
-    blocks.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true).setMetadataBlockSize(BLOCK_BYTES)
+    blocks.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true).setMetadataBlockSize(INDEX_PART_BYTES)
         .setPinTopLevelIndexAndFilter(true);
     var family = (isQueue(table) ? new ColumnFamilyOptions(queue) : new ColumnFamilyOptions())
         .setTableFormatConfig(blocks)
