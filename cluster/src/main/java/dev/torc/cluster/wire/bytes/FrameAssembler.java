@@ -1,8 +1,8 @@
 package dev.torc.cluster.wire.bytes;
 
 import dev.torc.protocol.binary.ByteReader;
-import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -17,7 +17,7 @@ public final class FrameAssembler {
   static final int MAX_STREAMS = 1024;
   private final int maxFrameBytes;
   private final long limitBytes;
-  private final TreeMap<Integer, ByteWriter> streams = new TreeMap<>();
+  private final TreeMap<Integer, List<byte[]>> streams = new TreeMap<>();
   private byte[] pending = NOTHING;
   /**
    * Whether this class has allocated {@code pending}, so that it can write to it. Otherwise the array comes from the
@@ -114,12 +114,15 @@ public final class FrameAssembler {
     if (streamBytes > limitBytes || streams.size() >= MAX_STREAMS && !streams.containsKey(stream)) {
       throw new MalformedException("unfinished messages of more than " + limitBytes + " bytes");
     }
-    var message = streams.computeIfAbsent(stream, id -> new ByteWriter(length * 2));
-    message.raw(pending, to - length, length);
+    var chunks = streams.computeIfAbsent(stream, id -> new ArrayList<>());
     if (last) {
       streams.remove(stream);
-      streamBytes -= message.size();
-      complete.add(message.toArray());
+      var message = ByteBuffer.allocate(chunks.stream().mapToInt(chunk -> chunk.length).sum() + length);
+      chunks.forEach(message::put);
+      complete.add(message.put(pending, to - length, length).array());
+      streamBytes -= message.capacity();
+    } else if (length > 0) {
+      chunks.add(Arrays.copyOfRange(pending, to - length, to));
     }
   }
 }
