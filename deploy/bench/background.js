@@ -83,14 +83,18 @@ async function repair({ cluster, probe, counts }) {
   });
 }
 
-async function joinAndLeave({ cluster, probe }) {
-  cluster.start(3, ['join', cluster.address(0)]);
-  await probe.measure('start of Java', () => cluster.untilStarted(3));
-  await probe.measure('join', async () => {
-    await cluster.untilMoved();
-    return { records: await keysOf(cluster, 3) };
-  });
-  await probe.measure('leave', () => cluster.leave(3));
+/** In the first round, Java compiles the code of moves on the founders. */
+async function joinAndLeave({ cluster, probe, options }) {
+  for (let round = 1; round <= options.rounds; round++) {
+    cluster.start(3, ['join', cluster.address(0)]);
+    await probe.measure(`start of Java ${round}`, () => cluster.untilStarted(3));
+    await probe.measure(`join ${round}`, async () => {
+      await cluster.untilMoved();
+      return { records: await keysOf(cluster, 3) };
+    });
+    await probe.warmUp(options.warmSeconds / 3);
+    await probe.measure(`leave ${round}`, () => cluster.leave(3));
+  }
 }
 
 async function refill({ cluster, probe }) {
@@ -183,7 +187,8 @@ module.exports = {
     about: 'the latency of three nodes beside expiry, reaping, a sweep, a repair, a refill, a join and a leave',
     tests: Object.keys(PHASES),
     options: {
-      tests: Object.keys(PHASES), size: 100, rate: 300, seconds: 10, 'warm-seconds': 50, loops: [1, 3], samples: '',
+      tests: Object.keys(PHASES), size: 100, rate: 300, seconds: 10, 'warm-seconds': 50, loops: [1, 3, 8], rounds: 2,
+      samples: '',
     },
     run,
   },

@@ -12,7 +12,8 @@ const RECORDS_IN_A_WRITE = 1000;
 const EXPIRY_SECONDS = 4_000_000_000;
 /** A prime, so that the values begin at different places of the text. */
 const PLACES = 1_000_003;
-const TEXT = createHash('shake256', { outputLength: PLACES }).digest('hex');
+const TEXT = createHash('shake256', { outputLength: 2 * PLACES }).digest().map(byte => 33 + byte % 94)
+  .toString('latin1');
 
 function text(number, bytes) {
   const from = number * 7919 % PLACES;

@@ -5,6 +5,7 @@ const { Cluster, FOUNDERS, LONG } = require('./cluster');
 const { DataSet } = require('./data-set');
 const { enterNamespace } = require('./faults');
 const { giveMachines, setRoundTrips, startNetwork } = require('./network');
+const { Probe } = require('./probe');
 const { attempt, nowSeconds, until } = require('./processes');
 const { freePorts, printHeading, scriptOf } = require('./servers');
 const { Table } = require('./table');
@@ -21,6 +22,9 @@ const SHAPES = {
   },
 };
 const SOURCES = [0, 1];
+/** The keys of the requests beside a copy, and the seconds in which Java compiles their code. */
+const REQUESTED = { key: [2000] };
+const WARM_SECONDS = 15;
 
 /** Kills a node when the receiver has a third of the keys, and starts it again. */
 async function interrupt(cluster, data, receiver, victim, command) {
@@ -54,25 +58,35 @@ async function copy(cluster, data, isReplaced, kill) {
   };
 }
 
+async function besideRequests(cluster, data, rate, work) {
+  const probe = await Probe.start(cluster, data.keysOf('key'), { rate });
+  await probe.warmUp(WARM_SECONDS);
+  let figures;
+  await probe.measure('requests', async () => void (figures = await work())).finally(() => probe.end());
+  return figures;
+}
+
 async function measure(cluster, test, data, copies, tables) {
   const labels = { test, server: cluster.name };
   await cluster.up();
   tables.imports.report(labels, { keys: data.keys, records: data.records, 'import s': await data.importInto(cluster) });
-  for (const [index, { roundTrip, kill }] of copies.entries()) {
+  for (const [index, { roundTrip, kill, rate = 0 }] of copies.entries()) {
     for (const source of SOURCES) {
       await cluster.untilCaughtUp(source);
       await cluster.untilHolds(source, data.keys);
     }
     setRoundTrips(() => roundTrip);
-    tables.copies.report({ ...labels, copy: index + 1, 'round trip': roundTrip, kill },
-      await copy(cluster, data, test === '4kb', kill));
+    const work = () => copy(cluster, data, test === '4kb', kill);
+    tables.copies.report({ ...labels, copy: index + 1, 'round trip': roundTrip, kill, rate },
+      await (rate > 0 ? besideRequests(cluster, data, rate, work) : work()));
     await attempt(() => cluster.verifyAlone(Math.max(...cluster.running), data));
   }
 }
 
 async function run(options) {
   const servers = options.servers.map(name => ({ name, script: scriptOf(name, options) }));
-  const copies = [...options.roundTrip.map(roundTrip => ({ roundTrip, kill: 'none' })),
+  const compared = options.beside.map(rate => ({ roundTrip: options.roundTrip[0], kill: 'none', rate }));
+  const copies = [...compared, ...options.roundTrip.slice(1).map(roundTrip => ({ roundTrip, kill: 'none' })),
     ...options.kill.filter(kill => kill !== 'none').map(kill => ({ roundTrip: options.roundTrip[0], kill }))];
   const isFar = options.roundTrip.some(Boolean);
   await (isFar ? enterNamespace(() => printHeading(options)) : printHeading(options));
@@ -83,12 +97,12 @@ async function run(options) {
   }
   const tables = { imports: new Table(), copies: new Table() };
   for (const test of options.tests) {
-    const data = new DataSet(SHAPES[test], options.size);
+    const data = new DataSet({ ...SHAPES[test], ...(options.beside.some(Boolean) && REQUESTED) }, options.size);
     await data.save(redisPort);
     for (const server of servers) {
       const cluster = new Cluster(ports, options, server);
       setRoundTrips(() => 0);
-      await attempt(() => measure(cluster, test, data, server.name === 'torc3' ? copies : copies.slice(0, 1), tables));
+      await attempt(() => measure(cluster, test, data, server.name === 'torc3' ? copies : compared, tables));
       await cluster.down();
       fs.rmSync(cluster.directory, { recursive: true });
     }
@@ -105,6 +119,7 @@ module.exports = {
     tests: Object.keys(SHAPES),
     options: {
       servers: ['torc3'], former: '', tests: Object.keys(SHAPES), size: 100, 'round-trip': [0], kill: ['none'],
+      beside: [0],
     },
     run,
   },
