@@ -89,6 +89,7 @@ public final class StorageShard {
   private boolean isRetry;
   /** Whether a thread has waited for a long call of {@link #performNow}. The next call then does not overtake it. */
   private volatile boolean isOverdue;
+  private volatile boolean isIdle = true;
   private volatile boolean stopping;
   private volatile boolean broken;
 
@@ -325,6 +326,9 @@ public final class StorageShard {
     return queuedSteps.get();
   }
 
+  /** Whether the shard has had no request lately. Called by any thread. */
+  public boolean isIdle() { return isIdle; }
+
   /** How long the thread has had nothing to do, approximately. */
   public long idleMillis() {
     return idleMillis.get();
@@ -418,6 +422,7 @@ public final class StorageShard {
       var now = host.time().get();
       var next = scheduler.next(kind -> isDue(kind, now), requestsWait() || held.isDue(now.steadyMillis()),
           host.nanos().getAsLong());
+      isIdle = scheduler.isIdle();
       if (next.isEmpty()) {
         return;
       }

@@ -11,7 +11,6 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.storage.slot.SlotStates;
-import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.ByteRate;
@@ -43,7 +42,7 @@ import java.util.stream.IntStream;
  */
 public final class CatchUp implements BackgroundTask {
   /** One comparison has the hashes of a whole range. */
-  static final int RANGE_SLOTS = TreeStep.Compare.MAX_NODES / TreeNodes.parts(0).size();
+  static final int RANGE_SLOTS = TreeStep.Compare.MAX_SLOTS;
   /** So many ranges may wait for their fence, their first comparison, or the window. */
   private static final int RANGES_AHEAD = 16;
   private static final long AFTER_FAILURE_MILLIS = 1_000;
@@ -184,7 +183,8 @@ public final class CatchUp implements BackgroundTask {
     long now = context.now().steadyMillis();
     boolean isFull = !rate.hasRoom(now) || !movingRate.hasRoom(now)
         || open.stream().mapToLong(RangeCatchUp::rowBytes).sum() > config.windowBytes();
-    long ahead = RANGES_AHEAD - open.stream().filter(RangeCatchUp::isAhead).count();
+    var sources = open.isEmpty() ? List.<NodeId>of() : open.getLast().sources();
+    long ahead = context.atOnce(RANGES_AHEAD, sources) - open.stream().filter(RangeCatchUp::isAhead).count();
     return isFull ? 0 : Math.min(ahead, config.atOnce() - open.size());
   }
 

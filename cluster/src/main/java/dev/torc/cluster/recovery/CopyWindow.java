@@ -27,6 +27,8 @@ final class CopyWindow {
   /** A store reads a page in one step, and requests wait meanwhile. */
   private static final int MAX_PAGE_BYTES = 512 << 10;
   private static final int PAGES_IN_WINDOW = 16;
+  /** Each page costs its source a seek in every level. So pages are larger while no request waits behind them. */
+  private static final int PAGES_IN_IDLE_WINDOW = 4;
   /** Under a configured limit, at least so many pages share each second. */
   private static final int PAGES_A_SECOND = 100;
   /** The memory of a decoded record, without its key and values. */
@@ -91,8 +93,9 @@ final class CopyWindow {
       count(path.usualBytes, path.sentBytes);
     }
 
-    int pageBytes() {
-      long bytes = Math.min(path.sizeBytes / PAGES_IN_WINDOW, rate.bytesPerSecond() / PAGES_A_SECOND);
+    int pageBytes(boolean isIdle) {
+      long bytes = Math.min(path.sizeBytes / (isIdle ? PAGES_IN_IDLE_WINDOW : PAGES_IN_WINDOW),
+          rate.bytesPerSecond() / PAGES_A_SECOND);
       return (int) Math.max(config.pageBytes(), Math.min(bytes, MAX_PAGE_BYTES));
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /**
  * Brings the records of a slot range from the other replicas, in rounds. The sources compare their trees with what this
  * node holds. A source without a difference is <em>covered</em>. The first other one sends the leaves that differ, and
- * is covered then. So an empty node gets each record once, and a copy that was interrupted goes on where it was.
+ * is covered then. So an empty node gets each record once, and a copy that was interrupted resumes where it was.
  *
  * <p>
  * This node's trees must come from records that were read since the disk was opened ({@link Trees#isRead}). Older trees

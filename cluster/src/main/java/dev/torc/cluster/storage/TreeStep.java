@@ -49,6 +49,8 @@ public sealed interface TreeStep extends StoreStep {
    */
   record Compare(Scope scope, SlotSet among, List<Shown> nodes) implements TreeStep {
     public static final int MAX_NODES = 256;
+    /** One step can show the {@linkplain TreeNodes#parts parts} of so many slots. */
+    public static final int MAX_SLOTS = MAX_NODES / TreeNodes.parts(0).size();
 
     public Compare {
       if (nodes.size() > MAX_NODES) {

@@ -21,6 +21,10 @@ public final class BackgroundTicks {
   /** A request that a tick begins may be answered before the next one. So it is also looked for after the tick. */
   public void onTick(long nowMillis) {
     noteWork(nowMillis);
+    // The timer of a loop that is behind makes up for each missed tick. Requests would wait for all of them.
+    if (nowMillis - tickedMillis < Pulse.QUICK_MILLIS / 2) {
+      return;
+    }
     if (nowMillis - busyMillis <= Pulse.SLOW_MILLIS
         || nowMillis - tickedMillis >= Pulse.SLOW_MILLIS - Pulse.QUICK_MILLIS) {
       tickedMillis = nowMillis;

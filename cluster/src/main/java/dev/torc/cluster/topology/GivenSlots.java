@@ -2,7 +2,9 @@ package dev.torc.cluster.topology;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.Strays;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
@@ -19,7 +21,7 @@ import java.util.function.ToIntFunction;
  * So it is dropped only when all owners have it on disk ({@link Release}).
  */
 public final class GivenSlots implements BackgroundTask {
-  /** A slot mostly waits for the disks of its new owners, and they sync once for many slots. */
+  /** A release mostly waits for the disks of the new owners, and they sync once for many releases. */
   private static final int AT_ONCE = 64;
   /** The size of a page is known only when it is read, and one record may have megabytes. */
   private static final int MAX_READING = 4;
@@ -45,7 +47,7 @@ public final class GivenSlots implements BackgroundTask {
     this.rate = new ByteRate(maxBytesPerSecond);
   }
 
-  /** A release asks the owners of its slot. If there are others now, it ends, and its answers are ignored. */
+  /** A release asks the owners of its slots. If there are others now, it ends, and its answers are ignored. */
   @Override
   public void onRing(TaskContext context) {
     open.removeIf(release -> {
@@ -68,12 +70,13 @@ public final class GivenSlots implements BackgroundTask {
     }
     for (int replicas : trees.inUse()) {
       int from = cursors.getOrDefault(replicas, 0);
-      for (int slot = next(from, replicas, context); slot >= 0; slot = next(slot + 1, replicas, context)) {
-        if (open.size() >= AT_ONCE || !rate.hasRoom(now)) {
+      for (int slot = next(from, replicas, context), last; slot >= 0; slot = next(last + 1, replicas, context)) {
+        var owners = context.ring().preferenceList(slot, replicas).nodes();
+        if (open.size() >= context.atOnce(AT_ONCE, owners) || !rate.hasRoom(now)) {
           cursors.put(replicas, slot);
           return;
         }
-        begin(slot, replicas, context);
+        last = isOpen(slot, replicas) ? slot : begin(slot, replicas, context);
       }
       cursors.put(replicas, Slot.COUNT);
     }
@@ -85,13 +88,23 @@ public final class GivenSlots implements BackgroundTask {
     return Strays.next(from, replicas, context.ring(), context.self(), trees);
   }
 
-  private void begin(int slot, int replicas, TaskContext context) {
-    if (open.stream().noneMatch(release -> release.isOf(slot, replicas))) {
-      var release = new Release(slot, replicas, trees, replicasOf, rate, this::readPages);
-      if (release.begin(context)) {
-        open.add(release);
-      }
+  private boolean isOpen(int slot, int replicas) {
+    return open.stream().anyMatch(release -> release.covers(slot, replicas));
+  }
+
+  /** Returns the last slot of the release. It has as many slots with the same owners as one comparison can show. */
+  private int begin(int first, int replicas, TaskContext context) {
+    int end = Math.min(first + TreeStep.Compare.MAX_SLOTS, context.ring().endOfRun(first));
+    int last = first;
+    for (int slot = first; slot >= 0 && slot < end && !isOpen(slot, replicas);) {
+      last = slot;
+      slot = slot + 1 < end ? trees.nextSlot(replicas, slot + 1) : -1;
     }
+    var release = new Release(new SlotRange(first, last), replicas, trees, replicasOf, rate, this::readPages);
+    if (release.begin(context)) {
+      open.add(release);
+    }
+    return last;
   }
 
   private void readPages(TaskContext context) {

@@ -29,16 +29,11 @@ public final class MoveWatch implements BackgroundTask {
   private static final long TIMEOUT_MILLIS = 1_000;
   /** A slot is called off if a new owner for which it waits has not got on with any slot for this time. */
   private static final long STUCK_MILLIS = 30_000;
-  /** A batch of slots that takes less time is followed by a larger one. */
+  /** A batch of slots that takes less time is followed by a larger one. Each is meant to take twice this time. */
   private static final long QUICK_MILLIS = 4_000;
   private static final long SLOW_MILLIS = 10_000;
-  /**
-   * If slots end their move in less time, they are small. As many then share the next epoch as would take twice
-   * {@link #QUICK_MILLIS}.
-   */
-  private static final long EMPTY_MILLIS = 2_000;
   private static final int MOST_GROWTH = 16;
-  private static final int MOST_EMPTY_SLOTS = 4_096;
+  private static final int MAX_SMALL_SLOTS = 4_096;
 
   private final Supplier<List<Integer>> counts;
   private final long noticeMillis;
@@ -110,9 +105,8 @@ public final class MoveWatch implements BackgroundTask {
   /** @param ended how many slots have ended their move in the last epoch, which took so long */
   static int slotsAfter(int slots, int ended, long tookMillis) {
     int usual = tookMillis < QUICK_MILLIS ? 2 * slots : tookMillis > SLOW_MILLIS ? slots / 2 : slots;
-    long growth = Math.min(MOST_GROWTH, 2 * QUICK_MILLIS / Math.max(1, tookMillis));
-    int empty = tookMillis < EMPTY_MILLIS ? (int) Math.min(MOST_EMPTY_SLOTS, growth * ended) : 0;
-    return Math.max(Math.clamp(usual, 1, Move.MOST_SLOTS), empty);
+    long fitting = ended * Math.min(MOST_GROWTH, 2 * QUICK_MILLIS / Math.max(1, tookMillis));
+    return Math.max(Math.clamp(usual, 1, Move.MOST_SLOTS), (int) Math.min(MAX_SMALL_SLOTS, fitting));
   }
 
   @Override
@@ -134,7 +128,7 @@ public final class MoveWatch implements BackgroundTask {
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))
         .forEach(node -> askIfEmpty(node, topology, context));
-    listener.accept(progress(topology, factors, unready == 0 ? slotsAfterReady(now) : slotsAtOnce, context));
+    listener.accept(progress(topology, factors, unready > 0, context));
   }
 
   /** The epoch that ends a batch also begins the next one. So the size of that must be known before. */
@@ -211,7 +205,7 @@ public final class MoveWatch implements BackgroundTask {
     }
   }
 
-  private Progress progress(Topology topology, List<Integer> factors, int slots, TaskContext context) {
+  private Progress progress(Topology topology, List<Integer> factors, boolean isCopying, TaskContext context) {
     long now = context.now().steadyMillis();
     var live = new TreeSet<NodeId>();
     topology.members().stream().map(TopologyMember::id).filter(context::isLive).forEach(live::add);
@@ -229,12 +223,14 @@ public final class MoveWatch implements BackgroundTask {
         stuck.put(slot, watched.since);
       }
     });
-    return new Seen(live, known, ready, stuck, new TreeSet<>(empty), slots, List.copyOf(factors));
+    return new Seen(live, known, ready, stuck, new TreeSet<>(empty), isCopying,
+        isCopying ? slotsAtOnce : slotsAfterReady(now), List.copyOf(factors));
   }
 
   /** One look. It does not change any more, so another thread may use it. */
   private record Seen(TreeSet<NodeId> live, TreeSet<NodeId> known, TreeMap<Integer, Ready> ready,
-      TreeMap<Integer, Long> stuck, TreeSet<NodeId> empty, int slotsAtOnce, List<Integer> counts) implements Progress {
+      TreeMap<Integer, Long> stuck, TreeSet<NodeId> empty, boolean isCopying, int slotsAtOnce,
+      List<Integer> counts) implements Progress {
     private record Ready(long since, List<NodeId> nodes) {}
 
     @Override

@@ -10,6 +10,7 @@ import dev.torc.cluster.upkeep.TaskContext;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Gets this node ready for the slots that it is to own. Its store marks such a slot as incomplete, and catching up
@@ -22,11 +23,15 @@ import java.util.function.Supplier;
 public final class NewSlots implements BackgroundTask {
   private static final long LOOK_MILLIS = 500;
   private static final long TIMEOUT_MILLIS = 1_000;
+  /** Requests wait while the event loop sends them. */
+  private static final int MAX_MARKS_IN_TICK = 256;
 
   private final SlotStates slots;
   private final Supplier<List<Integer>> counts;
   /** The slots for which this node must get ready, with the epoch in which its next owners were named. */
   private final TreeMap<Integer, Long> coming = new TreeMap<>();
+  /** The slot at which the present look continues. */
+  private int cursor;
   private long nextLookMillis;
 
   /** @param counts every N that keys may have; 0 is the ring's */
@@ -38,11 +43,13 @@ public final class NewSlots implements BackgroundTask {
   @Override
   public void onRing(TaskContext context) {
     coming.clear();
+    cursor = 0;
     context.ring().topology().ifPresent(topology -> {
       var factors = counts.get();
-      for (int slot = topology.moving().next(0); slot < Slot.COUNT; slot = topology.moving().next(slot + 1)) {
-        if (mustGetReady(slot, factors, topology, context.self())) {
-          coming.put(slot, topology.since().of(slot));
+      for (int from = topology.moving().next(0), end; from < Slot.COUNT; from = topology.moving().next(end)) {
+        end = topology.endOfRun(from);
+        if (mustGetReady(from, factors, topology, context.self())) {
+          IntStream.range(from, end).forEach(slot -> coming.put(slot, topology.since().of(slot)));
         }
       }
     });
@@ -56,13 +63,19 @@ public final class NewSlots implements BackgroundTask {
     if (coming.isEmpty() || now < nextLookMillis) {
       return;
     }
-    nextLookMillis = now + LOOK_MILLIS;
-    coming.forEach((slot, since) -> {
-      if (slots.gainedIn(slot) != since) {
-        boolean isNew = !isOwner(slot, counts.get(), context);
-        context.ask(context.self(), new SlotStep.Gain(slot, isNew, since), TIMEOUT_MILLIS, (answer, later) -> {});
+    int marks = 0;
+    for (var next : coming.tailMap(cursor).entrySet()) {
+      cursor = next.getKey();
+      if (slots.gainedIn(cursor) != next.getValue()) {
+        if (marks++ == MAX_MARKS_IN_TICK) {
+          return;
+        }
+        var gain = new SlotStep.Gain(cursor, !isOwner(cursor, counts.get(), context), next.getValue());
+        context.ask(context.self(), gain, TIMEOUT_MILLIS, (answer, later) -> {});
       }
-    });
+    }
+    cursor = 0;
+    nextLookMillis = now + LOOK_MILLIS;
   }
 
   private static boolean mustGetReady(int slot, List<Integer> factors, Topology topology, NodeId self) {

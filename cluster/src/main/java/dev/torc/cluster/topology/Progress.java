@@ -15,6 +15,9 @@ public interface Progress {
   /** Whether the node has all that the owners of the slot held in that epoch. */
   boolean isReady(NodeId node, int slot, long sinceEpoch);
 
+  /** Whether a node that is up has still to get ready for a slot. */
+  default boolean isCopying() { return false; }
+
   /** Whether no node has got on with the slot for long, since it began to move in that epoch. */
   boolean isStuck(int slot, long sinceEpoch);
 

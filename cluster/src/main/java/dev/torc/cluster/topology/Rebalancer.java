@@ -20,7 +20,7 @@ public final class Rebalancer {
    * Each epoch costs every node some milliseconds, however many slots it moves. So slots that are ready wait this long
    * for others that move with them.
    */
-  private static final long GATHER_MILLIS = 1_000;
+  private static final long GATHER_MILLIS = 3_000;
 
   private final NodeId self;
   private final Function<Topology, SlotTable> wanted;
@@ -37,6 +37,10 @@ public final class Rebalancer {
 
   /** The change to propose now; empty if there is nothing to do, or if another member's turn comes first. */
   public Optional<TopologyChange> next(Topology topology, Progress progress, Moment now) {
+    // The plan of a step visits each moving slot, so it is not made again while its slots wait for others.
+    if (epoch == topology.epoch() && progress.isCopying() && now.steadyMillis() - possibleSinceMillis < GATHER_MILLIS) {
+      return Optional.empty();
+    }
     if (move == null) {
       move = new Move(progress, wanted);
     }

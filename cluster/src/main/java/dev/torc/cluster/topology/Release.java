@@ -27,14 +27,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 
 /**
- * Drops what this node holds of one slot that it has given away. First each owner compares its tree with this node's.
+ * Drops what this node holds of neighbouring slots that it has given to the same owners. First each owner compares its tree with this node's.
  * So an owner that has the same records costs one small message. Where the trees differ, the owner is asked for each
  * record, and gets those that it lacks. When all owners have a page of records on disk, this node drops them.
  *
  * <p>
- * If an owner cannot be reached, everything stays, and the slot is tried again later.
+ * If an owner cannot be reached, everything stays, and the slots are tried again later.
  */
 final class Release {
   private static final int PAGE_BYTES = 32 << 10;
@@ -42,7 +43,7 @@ final class Release {
   private static final int SHOWN_BYTES = 12;
   private static final int QUESTION_BYTES = 60;
 
-  private final int slot;
+  private final SlotRange slots;
   private final int replicas;
   private final Trees trees;
   private final ToIntFunction<Key> replicasOf;
@@ -63,23 +64,23 @@ final class Release {
   private long epoch;
 
   /** @param onProgress called when the open requests are answered */
-  Release(int slot, int replicas, Trees trees, ToIntFunction<Key> replicasOf, ByteRate rate,
+  Release(SlotRange slots, int replicas, Trees trees, ToIntFunction<Key> replicasOf, ByteRate rate,
       Consumer<TaskContext> onProgress) {
-    this.slot = slot;
+    this.slots = slots;
     this.replicas = replicas;
     this.trees = trees;
     this.replicasOf = replicasOf;
     this.rate = rate;
     this.onProgress = onProgress;
-    this.next = new ScanPoint(slot, 0);
+    this.next = new ScanPoint(slots.from(), 0);
   }
 
-  boolean isOf(int otherSlot, int otherReplicas) {
-    return slot == otherSlot && replicas == otherReplicas;
+  boolean covers(int slot, int otherReplicas) {
+    return slots.covers(slot) && replicas == otherReplicas;
   }
 
   boolean isOutdated(Ring ring) {
-    return ring.since(slot) > epoch;
+    return IntStream.rangeClosed(slots.from(), slots.to()).anyMatch(slot -> ring.since(slot) > epoch);
   }
 
   /** Answers that come later are ignored. */
@@ -107,11 +108,11 @@ final class Release {
   /** Returns false if one of the owners is down. */
   boolean begin(TaskContext context) {
     epoch = context.ring().epoch();
-    var owners = context.ring().preferenceList(slot, replicas).nodes();
+    var owners = context.ring().preferenceList(slots.from(), replicas).nodes();
     if (!owners.stream().allMatch(context::isLive)) {
       return false;
     }
-    var shown = TreeNodes.parts(slot).stream()
+    var shown = IntStream.rangeClosed(slots.from(), slots.to()).mapToObj(TreeNodes::parts).flatMap(List::stream)
         .map(node -> new TreeStep.Shown(node, trees.hash(replicas, node, SlotSet.ALL))).toList();
     shown.forEach(part -> compared.put(part.node(), part.hash()));
     var scope = new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), replicas);
@@ -131,7 +132,7 @@ final class Release {
     if (answer.content() instanceof TreeAnswer.Compared found) {
       found.nodes().forEach(node -> nodes.add(node.node()));
     } else {
-      nodes.addAll(TreeNodes.parts(slot));
+      nodes.addAll(compared.keySet());
     }
     return nodes;
   }
@@ -140,7 +141,7 @@ final class Release {
     awaitsPage = false;
     isReading = true;
     var together = new Together(this::confirm);
-    together.ask(context.self(), new SlotStep.Records(new SlotRange(slot, slot), next, PAGE_BYTES), context, answer -> {
+    together.ask(context.self(), new SlotStep.Records(slots, next, PAGE_BYTES), context, answer -> {
       isReading = false;
       if (!(answer.content() instanceof SlotAnswer.Records records) || !take(records)) {
         end();

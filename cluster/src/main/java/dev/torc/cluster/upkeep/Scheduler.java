@@ -125,6 +125,9 @@ public final class Scheduler {
     restUntilNanos = nowNanos + Math.min(tookNanos, MAX_SLICES_OF_REST * SLICE_NANOS) - savedNanos;
   }
 
+  /** At the last {@link #next}. */
+  public boolean isIdle() { return lastNanos >= idleFromNanos; }
+
   /** How long the shard rests after an empty {@link #next}; {@link Long#MAX_VALUE} if no work was due. */
   public long restNanos() {
     return hasWork ? Math.max(lastNanos, Math.min(restUntilNanos, idleFromNanos)) - lastNanos : Long.MAX_VALUE;

@@ -37,6 +37,17 @@ public interface TaskContext {
     return 0;
   }
 
+  /**
+   * Whether the {@link Scheduler} of each shard of this node has seen no request lately. Otherwise a task keeps few
+   * answers on their way, because requests wait while the event loop handles them.
+   */
+  default boolean isIdle() { return true; }
+
+  /** How many chains of requests to these nodes a task runs at a time. Distance adds only waiting, so it allows more. */
+  default int atOnce(int whileIdle, List<NodeId> nodes) {
+    return isIdle() ? whileIdle : (int) Math.min(whileIdle, 2 + farthestMillis(nodes) / 4);
+  }
+
   RandomGenerator random();
 
   /**

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
@@ -53,6 +54,7 @@ public final class Upkeep {
   private Ring ring = Ring.empty();
   private int format = Format.CURRENT;
   private ToLongFunction<List<NodeId>> farthestMillis = nodes -> 0;
+  private BooleanSupplier isIdle = () -> true;
   private long nextId;
 
   /** @param clock the clock of this node's coordinator; its readings go with the messages */
@@ -67,6 +69,11 @@ public final class Upkeep {
   /** @param estimates of the same event loop. Until this is called, no node has a distance */
   public void follow(PeerEstimates estimates) {
     farthestMillis = estimates::farthestMillis;
+  }
+
+  /** @param areShardsIdle answers {@link TaskContext#isIdle}. Until this is called, the node is idle */
+  public void followLoad(BooleanSupplier areShardsIdle) {
+    isIdle = areShardsIdle;
   }
 
   public List<Effect> onTick(Moment now) {
@@ -229,6 +236,9 @@ public final class Upkeep {
     public long farthestMillis(List<NodeId> nodes) {
       return farthestMillis.applyAsLong(nodes.stream().filter(live::contains).toList());
     }
+
+    @Override
+    public boolean isIdle() { return isIdle.getAsBoolean(); }
 
     @Override
     public RandomGenerator random() {

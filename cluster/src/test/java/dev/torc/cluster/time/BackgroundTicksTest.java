@@ -2,6 +2,7 @@ package dev.torc.cluster.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BackgroundTicksTest {
@@ -33,6 +34,13 @@ class BackgroundTicksTest {
     beginsRequests = false;
     ticksInASecond();
     assertThat(ticksInASecond()).isBetween(10, 12);
+  }
+
+  @Test
+  void aLoopThatIsBehindDoesNotMakeUpForMissedTicks() {
+    beginsRequests = true;
+    List.of(0, 100, 101, 102, 110).forEach(background::onTick);
+    assertThat(ticks).isEqualTo(3);
   }
 
   @Test

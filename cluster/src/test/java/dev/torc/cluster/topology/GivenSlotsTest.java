@@ -15,6 +15,7 @@ import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.version.Content;
@@ -78,6 +79,28 @@ class GivenSlotsTest {
     assertThat(held).isEmpty();
   }
 
+  @Test
+  void aReleaseHasNeighboursWithTheSameOwnersAndANodeWithRequestsRunsTwoAtATime() {
+    context.isIdle = false;
+    int releases = 0;
+    for (int tick = 0; tick < SLOTS; tick++) {
+      task.onTick(context);
+      for (var asked = context.taken(); !asked.isEmpty(); asked = context.taken()) {
+        assertThat(asked).filteredOn(it -> it.step() instanceof TreeStep.Compare).hasSizeLessThanOrEqualTo(2 * 4);
+        for (var it : asked) {
+          if (it.step() instanceof SlotStep.Records page) {
+            releases++;
+            assertThat(page.range().to()).isLessThan(context.ring().endOfRun(page.range().from()));
+          }
+          it.then().on(answer(it.step()), context);
+        }
+      }
+      context.pass(10);
+    }
+    assertThat(held).isEmpty();
+    assertThat(releases).isLessThan(SLOTS * 2 / 3);
+  }
+
   /** Each record has about 1,000 bytes. */
   @Test
   void recordsAreDroppedAtTheConfiguredRate() {
@@ -100,11 +123,10 @@ class GivenSlotsTest {
 
   private StoreAnswer answer(StoreStep step) {
     return switch (step) {
-      case SlotStep.Records records -> {
-        var key = held.get(records.range().from());
-        yield new SlotAnswer.Records(List.of(new SlotAnswer.Kept(key, Bytes.of(RecordCodec.encode(RECORD)))),
-            ScanPoint.END);
-      }
+      case SlotStep.Records records -> new SlotAnswer.Records(
+          held.subMap(records.range().from(), records.range().to() + 1).values().stream()
+              .map(key -> new SlotAnswer.Kept(key, Bytes.of(RecordCodec.encode(RECORD)))).toList(),
+          ScanPoint.END);
       case StoreStep.Confirm confirm -> new StoreAnswer.Confirmed(true);
       case ReapStep.Release release -> {
         held.remove(release.key().slot());

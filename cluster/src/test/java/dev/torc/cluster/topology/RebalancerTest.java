@@ -50,11 +50,11 @@ class RebalancerTest {
   }
 
   @Test
-  void slotsThatAreReadyWaitASecondForTheOthers() {
+  void slotsThatAreReadyWaitThreeSecondsForTheOthers() {
     var rebalancer = new Rebalancer(JOINING.council().getFirst().node(), new Target()::of);
     assertThat(proposes(rebalancer, false, 0)).isFalse();
-    assertThat(proposes(rebalancer, false, 999)).isFalse();
-    assertThat(proposes(rebalancer, false, 1_000)).isTrue();
+    assertThat(proposes(rebalancer, false, 2_999)).isFalse();
+    assertThat(proposes(rebalancer, false, 3_000)).isTrue();
   }
 
   @Test

@@ -7,6 +7,7 @@ import static dev.torc.cluster.topology.TopologyExamples.place;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -36,8 +37,8 @@ class ReleaseTest {
   private final MemoryReplicaStore store = new MemoryReplicaStore(new HybridClock(0, 5_000), new SplittableRandom(1));
   private final StepLog context = new StepLog(node(9));
   private final List<StoreStep> steps = new ArrayList<>();
-  private final Release release = new Release(key(0).slot(), 0, store.trees(), key -> 0, new ByteRate(100 << 20),
-      later -> {});
+  private final Release release = new Release(new SlotRange(key(0).slot(), key(0).slot()), 0, store.trees(),
+      key -> 0, new ByteRate(100 << 20), later -> {});
 
   ReleaseTest() {
     context.follow(moved(new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow()));

@@ -25,6 +25,7 @@ final class StepLog implements TaskContext {
   private final List<Asked> asked = new ArrayList<>();
   private final RandomGenerator random = new SplittableRandom(1);
   final TreeSet<NodeId> down = new TreeSet<>();
+  boolean isIdle = true;
   private Ring ring = Ring.empty();
   private long millis = 1_000;
 
@@ -72,6 +73,9 @@ final class StepLog implements TaskContext {
   public boolean isLive(NodeId node) {
     return !down.contains(node);
   }
+
+  @Override
+  public boolean isIdle() { return isIdle; }
 
   @Override
   public RandomGenerator random() {

@@ -40,6 +40,7 @@ public final class UpkeepShell {
     this.turn = turn;
     this.stores = new StoreLinks(stores, context, turn, sizes, this::onStored);
     this.announce = announce;
+    upkeep.followLoad(() -> stores.stream().allMatch(StorageShard::isIdle));
   }
 
   /** Must be called before the first step of a batch. */
