@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.script.host.End;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -21,7 +22,7 @@ class ScriptLimitsTest {
           + "while true do pcall(function() return t[1] end) end",
       "local function f(...) return f(1, ...) end f()",
       "return ('a'):rep(30):match(('a?'):rep(30) .. ('a'):rep(30))",
-      "return ('a'):rep(20000):find('.-.-.-b')",
+      "return ('a'):rep(20000):find('.-.-.-b')", "return ('a'):rep(1000):gsub('', ('%0'):rep(1e4))",
       "local s = ('a'):rep(20000) return s:find(('a'):rep(10000) .. 'b', 1, true), s:gsub('a*b', '')",
       "local t = {} for i = 1, 5000 do t[i] = i end while true do table.sort(t, function(a, b) return a > b end) end",
       "local t = {} for i = 1, 5000 do t[i] = i end while true do table.concat(t) end",
@@ -83,6 +84,14 @@ class ScriptLimitsTest {
       "return ('x'):rep(1000):match(('x?'):rep(1000))"})
   void aDeepRecursionIsAnErrorOfLua(String script) {
     assertThat(Running.run(script, new MemoryStore(100_000)).end()).isIn(End.RETURNED, End.RAISED, End.MEMORY);
+  }
+
+  @Test
+  @Timeout(5)
+  void aLongHexadecimalNumberIsReadInLinearTime() {
+    assertThat(Running.reply("return tostring(0x" + "f".repeat(1_000_000) + ")")).isEqualTo("inf");
+    assertThat(Running.reply("return tonumber('0x0020000000000001.' .. ('0'):rep(30) .. '1') - 2^53")).isEqualTo("2");
+    assertThat(Running.reply("return tonumber('0x1' .. ('0'):rep(30)) / 2^120")).isEqualTo("1");
   }
 
   @Test

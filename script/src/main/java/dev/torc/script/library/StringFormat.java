@@ -5,6 +5,7 @@ import dev.torc.script.value.LuaString;
 import dev.torc.script.value.NumberScanner;
 import dev.torc.script.value.NumberText;
 import dev.torc.script.value.TextBuilder;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /** The function {@code string.format}: C's {@code printf} with the arguments of Lua. */
@@ -68,7 +69,7 @@ final class StringFormat {
     while (next() != 0 && FLAGS.indexOf(next()) >= 0) {
       at++;
     }
-    var flags = format.text().substring(start, at);
+    var flags = new String(format.array(), start, at - start, StandardCharsets.ISO_8859_1);
     if (flags.length() > FLAGS.length()) {
       throw in.error("invalid format (repeated flags)");
     }

@@ -244,6 +244,7 @@ final class StringLibrary {
     Object value;
     switch (by) {
       case LuaString template -> {
+        in.machine().spendOnBytes(template.size() * 8L);
         addTemplate(matcher, template, result, start, end);
         return;
       }

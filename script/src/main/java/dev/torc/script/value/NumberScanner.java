@@ -1,6 +1,5 @@
 package dev.torc.script.value;
 
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -9,6 +8,8 @@ import java.nio.charset.StandardCharsets;
  */
 public final class NumberScanner {
   private static final int MAX_EXPONENT = 100_000;
+  /** More than a double holds. Further digits only decide the rounding. */
+  private static final int MAX_HEXADECIMAL_DIGITS = 20;
 
   private final byte[] text;
   private final int start;
@@ -176,20 +177,26 @@ public final class NumberScanner {
   }
 
   private double hexadecimal() {
-    var digits = new StringBuilder("0");
+    var digits = new StringBuilder();
+    boolean hasRest = false;
     int exponent = 0;
     for (boolean hasPoint = false; digit(next()) >= 0 || next() == '.' && !hasPoint; at++) {
       if (next() == '.') {
         hasPoint = true;
+      } else if (digits.length() == MAX_HEXADECIMAL_DIGITS) {
+        hasRest |= next() != '0';
+        exponent += hasPoint ? 0 : 4;
       } else {
-        digits.append((char) next());
+        if (next() != '0' || !digits.isEmpty()) {
+          digits.append((char) next());
+        }
         exponent -= hasPoint ? 4 : 0;
       }
     }
     if ((next() | 0x20) == 'p') {
       exponent += binaryExponent();
     }
-    return scaled(new BigInteger(digits.toString(), 16), exponent);
+    return digits.isEmpty() ? 0 : Double.parseDouble("0x" + digits + (hasRest ? ".1p" : "p") + exponent);
   }
 
   private int binaryExponent() {
@@ -207,13 +214,5 @@ public final class NumberScanner {
       size = Math.min(size * 10 + next() - '0', MAX_EXPONENT);
     }
     return isNegative ? -size : size;
-  }
-
-  /** Rounds once, so that the result is the nearest double. */
-  private static double scaled(BigInteger digits, int exponent) {
-    if (digits.signum() == 0) {
-      return 0;
-    }
-    return Double.parseDouble("0x" + digits.toString(16) + "p" + exponent);
   }
 }
