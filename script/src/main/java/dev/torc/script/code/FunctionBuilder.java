@@ -81,7 +81,7 @@ final class FunctionBuilder {
     return new Prototype(this);
   }
 
-  String source() {
+  LuaString source() {
     return lexer.source();
   }
 

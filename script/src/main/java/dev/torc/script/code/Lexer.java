@@ -13,7 +13,7 @@ final class Lexer {
   private static final int UNFINISHED = -2;
 
   private final byte[] text;
-  private final String source;
+  private final LuaString source;
   private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
   private int at;
   private int current;
@@ -29,11 +29,11 @@ final class Lexer {
 
   Lexer(byte[] text, String source) {
     this.text = text;
-    this.source = source;
+    this.source = LuaString.ofAllocated(LuaString.bytes(source));
     this.current = text.length == 0 ? END : text[0] & 0xff;
   }
 
-  String source() {
+  LuaString source() {
     return source;
   }
 
@@ -92,7 +92,7 @@ final class Lexer {
 
   /** @param near the token to name, or 0 */
   SyntaxError error(String message, int near) {
-    var place = SourceName.ofSyntax(source) + ":" + line + ": " + message;
+    var place = SourceName.ofSyntax(source.text()) + ":" + line + ": " + message;
     return new SyntaxError(near == 0 ? place : place + " near '" + shown(near) + "'");
   }
 
@@ -232,7 +232,7 @@ final class Lexer {
     do {
       save();
     } while (isWordChar(current));
-    string = LuaString.constant(buffer.toByteArray());
+    string = LuaString.ofAllocated(buffer.toByteArray());
     return TokenKind.ofWord(string.text());
   }
 
@@ -301,7 +301,7 @@ final class Lexer {
             save();
             if (isString) {
               byte[] all = buffer.toByteArray();
-              string = LuaString.constant(Arrays.copyOfRange(all, level + 2, all.length - level - 2));
+              string = LuaString.ofAllocated(Arrays.copyOfRange(all, level + 2, all.length - level - 2));
             }
             return;
           }
@@ -339,7 +339,7 @@ final class Lexer {
     }
     save();
     byte[] all = buffer.toByteArray();
-    string = LuaString.constant(Arrays.copyOfRange(all, 1, all.length - 1));
+    string = LuaString.ofAllocated(Arrays.copyOfRange(all, 1, all.length - 1));
   }
 
   private void readEscape() {

@@ -3,6 +3,7 @@ package dev.torc.script.code;
 import dev.torc.script.value.LiveValues;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.Tracked;
+import java.util.Arrays;
 import java.util.List;
 
 /** The code of a function. It never changes. */
@@ -10,8 +11,9 @@ public final class Prototype extends Tracked {
   private static final int OVERHEAD = 500;
   private static final int INSTRUCTION = 8;
   private static final int CONSTANT = 24;
+  private static final int NAME = 80;
 
-  private final String source;
+  private final LuaString source;
   private final int firstLine;
   private final int[] code;
   private final int[] lines;
@@ -42,6 +44,7 @@ public final class Prototype extends Tracked {
   /** The code belongs to no run from now on: any number of them can use it. */
   public Prototype shared() {
     share();
+    Arrays.setAll(constants, i -> constants[i] instanceof LuaString it ? LuaString.constant(it.array()) : constants[i]);
     for (var function : functions) {
       function.shared();
     }
@@ -51,14 +54,19 @@ public final class Prototype extends Tracked {
   @Override
   protected long footprint() {
     long bytes = OVERHEAD + (long) code.length * INSTRUCTION + (long) constants.length * CONSTANT;
-    for (var constant : constants) {
-      bytes += constant instanceof LuaString string ? string.size() : 0;
+    for (var variable : variables) {
+      bytes += NAME + (long) variable.name().length();
+    }
+    for (var name : upvalues) {
+      bytes += NAME + (long) name.length();
     }
     return bytes;
   }
 
   @Override
   protected void reach(LiveValues live) {
+    live.add(source);
+    live.addAll(constants);
     live.addAll(functions);
   }
 
@@ -104,12 +112,12 @@ public final class Prototype extends Tracked {
 
   /** With a mark in front: {@code @user_script}, or {@code =(load)}, or the text itself. */
   public String source() {
-    return source;
+    return source.text();
   }
 
   /** The source and line of an instruction, as errors name them: {@code user_script:3}. */
   public String position(int at) {
-    return SourceName.of(source) + ":" + line(at);
+    return SourceName.of(source()) + ":" + line(at);
   }
 
   /** The name of the local variable in a register, or null. */

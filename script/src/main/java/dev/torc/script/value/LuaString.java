@@ -32,7 +32,7 @@ public final class LuaString extends Tracked implements Comparable<LuaString> {
     return new byte[(int) size];
   }
 
-  /** @param bytes from {@link #allocate} */
+  /** @param bytes from {@link #allocate}, or charged as a part of compiled code */
   public static LuaString ofAllocated(byte[] bytes) {
     return new LuaString(bytes);
   }
