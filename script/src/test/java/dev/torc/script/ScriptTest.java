@@ -133,4 +133,10 @@ class ScriptTest {
     assertThatThrownBy(() -> Running.run("pcall(redis.call, 'GET', 'k') return 'caught'", store))
         .isInstanceOf(IllegalStateException.class);
   }
+
+  @Test
+  void compiledCodeHasALimit() {
+    var text = Bytes.of(("do local a" + ",a".repeat(199) + " end ").repeat(4_000));
+    assertThatThrownBy(() -> Script.compile(text)).hasMessageContaining("the compiled code needs more than");
+  }
 }

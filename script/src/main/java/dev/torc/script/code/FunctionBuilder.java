@@ -19,6 +19,12 @@ final class FunctionBuilder {
   private static final int MAX_VARIABLES = 200;
   private static final int MAX_UPVALUES = 60;
   private static final int MAX_REGISTERS = 250;
+  /** For all functions of a text. Code can be forty times as large as its text. */
+  private static final long MAX_BYTES = 64 << 20;
+  private static final int INSTRUCTION_BYTES = 24;
+  /** A constant or a variable. */
+  private static final int ENTRY_BYTES = 100;
+  private static final int FUNCTION_BYTES = 250;
   private static final Object NIL = new Object();
 
   /** A part of the text with variables of its own. */
@@ -68,11 +74,22 @@ final class FunctionBuilder {
   /** The chain of jumps to the next instruction. */
   private int jumpsToHere = NO_JUMP;
   private int lastTarget = -1;
+  /** The outermost function, which counts the memory of all. */
+  private final FunctionBuilder main;
+  private long bytes;
 
   FunctionBuilder(FunctionBuilder outer, Lexer lexer, int firstLine) {
     this.outer = outer;
     this.lexer = lexer;
     this.firstLine = firstLine;
+    this.main = outer == null ? this : outer.main;
+  }
+
+  private void charge(int more) {
+    main.bytes += more;
+    if (main.bytes > MAX_BYTES) {
+      throw lexer.error("the compiled code needs more than " + MAX_BYTES + " bytes", 0);
+    }
   }
 
   Prototype build() {
@@ -116,6 +133,7 @@ final class FunctionBuilder {
   }
 
   int emit(int instruction) {
+    charge(INSTRUCTION_BYTES);
     int arriving = jumpsToHere;
     jumpsToHere = NO_JUMP;
     patch(arriving, size, Instruction.NO_REGISTER, size);
@@ -187,6 +205,7 @@ final class FunctionBuilder {
     if (constants.size() > Instruction.MAX_BX) {
       throw lexer.error("constant table overflow");
     }
+    charge(ENTRY_BYTES);
     constants.add(value);
     constantIndexes.put(key, constants.size() - 1);
     return constants.size() - 1;
@@ -343,6 +362,7 @@ final class FunctionBuilder {
   /** A variable that exists after {@link #beginVariables}. */
   void declare(String name) {
     checkLimit(active.size() + declared.size() + 1, MAX_VARIABLES, "local variables");
+    charge(ENTRY_BYTES);
     variables.add(new LocalVariable(name, 0, 0));
     declared.add(variables.size() - 1);
   }
@@ -419,12 +439,14 @@ final class FunctionBuilder {
       }
     }
     checkLimit(upvalues.size() + 1, MAX_UPVALUES, "upvalues");
+    charge(ENTRY_BYTES);
     upvalues.add(new Upvalue(name, found.kind, found.info));
     return upvalues.size() - 1;
   }
 
   /** Makes a closure of an inner function that is complete. */
   Operand closure(FunctionBuilder inner) {
+    charge(FUNCTION_BYTES);
     functions.add(inner.build());
     var operand = new Operand(Kind.PENDING, emitBx(Opcode.CLOSURE, 0, functions.size() - 1));
     for (var upvalue : inner.upvalues) {
