@@ -6,6 +6,7 @@ import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,20 @@ class BroadcastFunctionsTest {
     client.sendRaw("FUNCTION LOAD \"#!lua name=app\\nredis.register_function('f', function() return " + result
         + " end)\"\r\n");
     return client.read();
+  }
+
+  @Test
+  void anyNumberOfClientsMayLoadTheSameLibraryAtOnce() {
+    var load = "FUNCTION LOAD REPLACE \"#!lua name=app\\nredis.register_function('f', function() end)\"\r\n";
+    try (var node = OneNode.start(directory, Map.of())) {
+      var clients = Stream.generate(() -> node.connect()).limit(100).toList();
+      try {
+        clients.forEach(client -> client.sendRaw(load));
+        assertThat(clients.stream().map(client -> client.read()).toList()).containsOnly("'app'");
+      } finally {
+        clients.forEach(RespClient::close);
+      }
+    }
   }
 
   @Test

@@ -75,7 +75,8 @@ final class FunctionCommands {
         change(known -> {
           var library = functions.load(load.code());
           name[0] = library.name();
-          return known.with(library, load.replaces() || (isBroadcast && holds(known, library)));
+          boolean mayExist = load.replaces() || isBroadcast;
+          return mayExist && holds(known, library) ? known : known.with(library, load.replaces());
         }, () -> RespValue.bulk(name[0]), reply);
       }
       case FunctionCommand.Delete delete -> {
@@ -167,6 +168,10 @@ final class FunctionCommands {
       }
       try {
         var after = dump(edit.apply(before.libraries()));
+        if (after.equals(before.stored())) {
+          // A write would make concurrent clients with the same change begin again.
+          return () -> reply.accept(done.get());
+        }
         return () -> store(record.version(), after, reply, done, again);
       } catch (ScriptException | IllegalArgumentException refused) {
         return () -> reply.accept(RespValue.error(refused.getMessage()));
