@@ -371,8 +371,13 @@ public sealed interface Request {
      *
      * @param version each replica that holds the write covers it
      * @param replicas N of the key; 0: the ring's
+     * @param provesReaped if so many replicas lack the write, it was deleted and reaped. Empty for a young write
      */
-    public record Acknowledged(Key key, VersionVector version, int replicas) {}
+    public record Acknowledged(Key key, VersionVector version, int replicas, Optional<Level> provesReaped) {
+      public Acknowledged(Key key, VersionVector version, int replicas) {
+        this(key, version, replicas, Optional.empty());
+      }
+    }
   }
 
   /**

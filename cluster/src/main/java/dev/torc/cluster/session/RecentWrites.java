@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.command.option.Level;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -104,6 +105,11 @@ public final class RecentWrites {
     if (weak.size() > MOST_WEAK) {
       weak.pollFirstEntry();
     }
+  }
+
+  /** So many replicas include one that has acknowledged, for each write of the connection. */
+  public Level meetingLevel() {
+    return weak == null ? Level.QUORUM : Level.ALL;
   }
 
   public boolean hasWeak() {

@@ -59,6 +59,15 @@ class ConfirmTranscriptTest extends Transcript {
   }
 
   @Test
+  void aReapedWriteCountsForAllReplicas() {
+    var old = new Request.Confirm.Acknowledged(KEY, NEW.version(), 0, Optional.of(Level.QUORUM));
+    ask(new Request.Confirm(List.of(old), 1, true, false, TIMEOUT));
+    says(answer(OWN, 2 + OWN, holds(false)));
+    says(answer(SECOND, 2 + SECOND, holds(false)), reply(new Outcome.Confirmed(2, true, true)));
+    nothingIsOpen();
+  }
+
+  @Test
   void allReplicasAreEnoughForALargerCount() {
     ask(confirm(7));
     answer(OWN, 2 + OWN, holds(true));

@@ -96,7 +96,7 @@ public final class CommandRunner implements CommandHandler {
         new ValueBlocks(ValueBlocks.shareOf(node.commandLimits().maxReadBytes(), config.loops().eventLoops())),
         config.cluster().crossSlot());
     this.view = node::view;
-    this.waits = new WaitCommands(shell, requests.requirements(), config.engine().fsync() == WriteSync.ALWAYS);
+    this.waits = new WaitCommands(shell, requests, config.engine().fsync() == WriteSync.ALWAYS);
     this.ring = new RingReplies(node::view, node::wallMillis);
     this.kv = new KvCommands(requests);
     this.explains = new ExplainCommand(shell, requests.requirements(), node::view);

@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Quorum;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -107,10 +108,15 @@ final class HoldersCoordination extends Coordination {
   private void onConfirmed(int place, boolean holds, EventContext context) {
     if (holds) {
       holders |= 1L << place;
-      lacking &= ~holders;
     } else {
       lacking |= 1L << place;
     }
+    if (holders == 0 && write.provesReaped()
+        .filter(level -> Quorum.of(level, replicas, context.ring()).isReachedBy(lacking)).isPresent()) {
+      // A deletion is reaped only after all replicas have held it.
+      holders = (1L << replicas.size()) - 1;
+    }
+    lacking &= ~holders;
     int source = Long.numberOfTrailingZeros(holders);
     if (lacking != 0 && holders != 0 && !has(asked, source)) {
       ask(source, new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT), context);

@@ -366,7 +366,8 @@ public final class KeyRequests {
     return context.greatestHlc() < reapableHlc();
   }
 
-  private long reapableHlc() {
+  /** An older write may have been deleted and reaped. */
+  public long reapableHlc() {
     return Hlc.atMillis(loop.wallMillis() - reapedAfterMillis);
   }
 

@@ -2,7 +2,7 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.requirement.Requirements;
+import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.session.RecentWrites;
 import dev.torc.cluster.session.RecentWrites.Figure;
 import dev.torc.cluster.session.RecentWrites.Question;
@@ -12,6 +12,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,7 +27,7 @@ public final class WaitCommands {
   private static final long LONGEST_MILLIS = 3_600_000;
 
   private final CoordinatorShell shell;
-  private final Requirements requirements;
+  private final KeyRequests requests;
   private final boolean isSafe;
 
   /**
@@ -38,9 +39,9 @@ public final class WaitCommands {
       long endsAtMillis, BooleanSupplier isLeaving, Consumer<RespValue> reply, Function<Figure, RespValue> made) {}
 
   /** @param isSafe whether the cluster syncs writes to the disk before it acknowledges them */
-  public WaitCommands(CoordinatorShell shell, Requirements requirements, boolean isSafe) {
+  public WaitCommands(CoordinatorShell shell, KeyRequests requests, boolean isSafe) {
     this.shell = shell;
-    this.requirements = requirements;
+    this.requests = requests;
     this.isSafe = isSafe;
   }
 
@@ -72,9 +73,10 @@ public final class WaitCommands {
   private void ask(Wait wait) {
     long left = wait.endsAtMillis - SystemClock.now().steadyMillis();
     var made = new ArrayList<Request.Confirm.Acknowledged>();
-    wait.question.writes().forEach(
-        (key, dot) -> made
-            .add(new Request.Confirm.Acknowledged(key, VersionVector.of(dot), requirements.replicas(key))));
+    long reapableHlc = requests.reapableHlc();
+    wait.question.writes().forEach((key, dot) -> made
+        .add(new Request.Confirm.Acknowledged(key, VersionVector.of(dot), requests.requirements().replicas(key),
+            dot.hlc() < reapableHlc ? Optional.of(wait.writes.meetingLevel()) : Optional.empty())));
     var atMost = wait.question.atMost();
     var request = new Request.Confirm(made, Math.min(wait.others, atMost.others()), wait.self && atMost.self(),
         wait.onDisk, Math.clamp(left, 1, AT_ONCE_MILLIS));
