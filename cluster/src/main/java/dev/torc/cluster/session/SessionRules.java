@@ -68,7 +68,11 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       }
       session.onRead(read.key(), found.record().version(), reached(read.level(), found.replicas(), holders), holders);
     } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
-      onWritten(write.key(), written.context(), write.terms(), written.replicas());
+      if (Level.STRONG.equals(write.level())) {
+        session.onChanged(write.key(), written.context().version(), replicasOf(write.terms()));
+      } else {
+        onWritten(write.key(), written.context(), write.terms(), written.replicas());
+      }
       if (session.isWhole(write.key())) {
         // The write has deleted all elements that the session had seen.
         session.onElements(write.key(), session.elements(write.key()), ElementProof.NOTHING_SEEN);

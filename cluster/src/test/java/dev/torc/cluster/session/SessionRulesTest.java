@@ -42,6 +42,16 @@ class SessionRulesTest {
   }
 
   @Test
+  void aStrongWriteReplacesAReapedContext() {
+    rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 2));
+    var dot = new Dot(2, 200);
+    var after = Context.of(VersionVector.of(dot));
+    rules.learn(new Request.Write(KEY, SLOPPY.content(), false, Causality.BLIND, Asked.terms(Level.STRONG)),
+        new Outcome.Written(dot, false, after, 2));
+    assertThat(session.seen(KEY)).isEqualTo(after);
+  }
+
+  @Test
   void aContextFromTheClientIsNeverTakenForReaped() {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 2));
     var after = new ReadBound(SEEN, ReadBound.ANY_AGE, false);
