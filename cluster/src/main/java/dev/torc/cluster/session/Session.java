@@ -5,8 +5,10 @@ import dev.torc.cluster.message.ElementProof;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What a client has seen, so that no later answer is older. It gives the four session guarantees of Terry et al. (1994)
@@ -244,6 +246,12 @@ public final class Session {
       add(id, new Seen(seen.context, seen.isOnQuorum && (mine == null || mine.isOnQuorum),
           seen.isWhole && (mine == null ? (fallenHere & id.bucket()) == 0 : mine.isWhole),
           seen.isOnReplica && (mine == null || mine.isOnReplica), proofs.get(id)));
+      var joined = keys.get(id);
+      if (mine != null && !bound(mine.context, seen.context).isCoveredBy(covering(joined.context))) {
+        // A context has room for one single dot. The bucket stands for the other.
+        keys.put(id, joined.with(false, ElementProof.NOTHING_SEEN));
+        forget(id, joined.isAllOnQuorum());
+      }
     });
     evict();
   }
@@ -272,10 +280,11 @@ public final class Session {
     }
   }
 
-  /** If the earlier single dot is still not covered, the new write has superseded it. */
+  /** Only the later single dot stays. On one connection, its write has superseded the earlier one. */
   private static Context merged(Context before, Context now) {
     var version = before.version().merge(now.version());
-    var dot = now.dot().or(before::dot).filter(one -> !version.covers(one));
+    var dot = Stream.concat(before.dot().stream(), now.dot().stream()).filter(one -> !version.covers(one))
+        .max(Comparator.naturalOrder());
     return dot.isEmpty() ? Context.of(version) : new Context(version, dot);
   }
 

@@ -174,6 +174,17 @@ class SessionTest {
   }
 
   @Test
+  void joinedSessionsCoverTheSingleDotsOfBoth() {
+    var later = new Context(VersionVector.EMPTY, Optional.of(new Dot(2, 9)));
+    session.onWritten(KEY, later, Level.QUORUM, 3);
+    var other = new Session();
+    other.onWritten(KEY, new Context(VersionVector.EMPTY, Optional.of(new Dot(3, 7))), Level.QUORUM, 3);
+    session.join(other);
+    assertThat(session.seen(KEY)).isEqualTo(later);
+    assertThat(session.atLeast(Level.ONE, KEY, 3)).isEqualTo(Level.QUORUM);
+  }
+
+  @Test
   void joinedSessionsHaveSeenWhatEitherHad() {
     session.onWritten(KEY, Context.of(version(1, 7)), Level.QUORUM, 3);
     var other = new Session();
