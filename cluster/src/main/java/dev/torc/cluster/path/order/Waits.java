@@ -40,7 +40,8 @@ import java.util.Set;
  * <p>
  * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
  * removed an element, the command ends with that error, unless {@link PopReceipts} returns the element. It gives no
- * other reply while that is open.
+ * other reply while that is open. A repetition of KV.ONCE ignores no refusal, because only the replicas know whether
+ * the earlier attempt has removed an element.
  */
 public final class Waits {
   private static final long NANOS_OF_MILLI = 1_000_000;
@@ -190,8 +191,10 @@ public final class Waits {
     private boolean mayWaitUntried() {
       long millis = ((BlockingCommand) command).waitMillis().orElseThrow();
       return (millis == 0 || millis >= POLL_MILLIS) && !(command instanceof StreamCommand)
-          && call.by().requestId().filter(RequestId::isRepeated).isEmpty() && lines.isIdle(call.caller());
+          && !isRepeated() && lines.isIdle(call.caller());
     }
+
+    private boolean isRepeated() { return call.by().requestId().filter(RequestId::isRepeated).isPresent(); }
 
     /**
      * The first attempt of XREADGROUP writes the time of its consumer. Replicas would keep its empty reply for the id
@@ -216,7 +219,7 @@ public final class Waits {
     private void attempt(ProgramWork work) {
       isTrying = true;
       if (call.caller().mayHaveLeft()) {
-        loop.after(NOTICE_NANOS, () -> resume(call.caller().mayWait() ? () -> attempt(work) : this::onNothing));
+        loop.after(NOTICE_NANOS, () -> resume(call.caller().mayWait() ? () -> attempt(work) : this::onLeft));
         return;
       }
       var receipt = receipts.issue(call);
@@ -227,6 +230,14 @@ public final class Waits {
           onResult(result);
         }), error -> inLine.leave(() -> onError(error, receipt)));
       });
+    }
+
+    private void onLeft() {
+      if (isRepeated()) {
+        finish(OutcomeReplies.error(new Outcome.Uncertain("an earlier attempt may be applied; this one did not run")));
+      } else {
+        onNothing();
+      }
     }
 
     /** The events show whether an element was removed, and whether it was the last one. */
@@ -272,7 +283,7 @@ public final class Waits {
         return;
       }
       receipt.ifPresent(receipts::withdraw);
-      if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING
+      if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING && !isRepeated()
           && (hasWaited || refused.reason().isOfOneNode() || refused.reason() == Outcome.Reason.CONTENTION)) {
         onNothing();
       } else {

@@ -7,6 +7,7 @@ import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,7 @@ class OnceCommandTest extends SharedNode {
 
   @BeforeAll
   static void start() {
-    node = OneNode.start(directory);
+    node = OneNode.start(directory.resolve("node"));
   }
 
   private String once(String id, int attempt, String command) {
@@ -43,6 +44,17 @@ class OnceCommandTest extends SharedNode {
     assertThat(client.ask(once("a", 1, "LPOP queue"))).isEqualTo("nil");
     assertThat(client.ask(once("b", 1, "BLPOP queue 1"))).isEqualTo("['queue', 'job']");
     assertThat(client.ask(once("b", 2, "BLPOP queue 1"))).isEqualTo("['queue', 'job']");
+  }
+
+  @Test
+  void aRepeatedWaitThatReachesNoReplicaDoesNotAnswerNil() {
+    try (var lonely = OneNode.start(directory.resolve("lonely"), Map.of("cluster.expect", "2"));
+        var other = lonely.connect()) {
+      for (var wait : List.of("BLPOP q 0.01", "BZPOPMIN z 0.01", "BLMOVE q r LEFT RIGHT 0.01",
+          "XREADGROUP GROUP g c BLOCK 10 STREAMS s >")) {
+        assertThat(other.ask(once("a", 2, wait))).as(wait).startsWith("-LOADING ");
+      }
+    }
   }
 
   @Test
