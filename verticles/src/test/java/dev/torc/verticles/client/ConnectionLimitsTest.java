@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
+import dev.torc.verticles.time.SystemClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,6 +47,16 @@ class ConnectionLimitsTest {
     try (var node = OneNode.start(directory, Map.of("client.idle-timeout", "2 s")); var client = node.connect()) {
       assertThat(client.ask("PING")).isEqualTo("+PONG");
       assertThat(client.isAtEnd()).isTrue();
+    }
+  }
+
+  @Test
+  void aBusyConnectionIsNeverIdle() {
+    try (var node = OneNode.start(directory, Map.of("client.idle-timeout", "900 ms")); var client = node.connect()) {
+      long startNanos = SystemClock.nanos();
+      while (SystemClock.nanos() - startNanos < 1_200_000_000) {
+        assertThat(client.ask("PING")).isEqualTo("+PONG");
+      }
     }
   }
 

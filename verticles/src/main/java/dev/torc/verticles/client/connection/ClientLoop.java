@@ -151,8 +151,10 @@ public final class ClientLoop {
 
   /** Called about once a second. */
   public void onTick() {
+    // Connections note an event with the time of the tick before it. So ages count only up to the previous tick.
+    long previousMillis = nowMillis;
     nowMillis = SystemClock.steadyWallMillis();
-    forEach(connection -> connection.onTick(nowMillis));
+    forEach(connection -> connection.onTick(previousMillis));
   }
 
   /** Each client keeps its user. If that user is gone or off, the connection ends. */
