@@ -26,12 +26,15 @@ public final class RecentWrites {
   private static final int LIMIT_UNASKED = 128;
   private static final int MOST_WEAK = 256;
   private static final int MAX_KEY_BYTES = 1_024;
+  /** The objects of a kept write, apart from the name of its key. */
+  private static final long WRITE_BYTES = 160;
   private static final int NONE_YET = Integer.MAX_VALUE;
 
   private Key[] keys = new Key[0];
   private Dot[] dots = new Dot[0];
   private int limit = LIMIT_UNASKED;
   private int size;
+  private int longestKeyBytes;
   private int last = -1;
   private boolean isWhole = true;
   private int fewest = NONE_YET;
@@ -81,6 +84,7 @@ public final class RecentWrites {
     }
     isWhole &= place == size;
     size = Math.max(size, place + 1);
+    longestKeyBytes = Math.max(longestKeyBytes, key.bytes().size());
     keys[place] = key;
     dots[place] = dot;
     last = place;
@@ -174,6 +178,21 @@ public final class RecentWrites {
     last = -1;
     isWhole = true;
     fewest = NONE_YET;
+  }
+
+  /** The approximate memory that {@link #drop} frees. */
+  public long bytes() {
+    return (size + confirmed.size()) * (WRITE_BYTES + longestKeyBytes);
+  }
+
+  /** Drops the writes that WAIT would ask for. Its next answer counts only the replicas that are known to hold them. */
+  public void drop() {
+    wroteMany(confirmed.isEmpty() ? fewest : held.others() + 1);
+    confirmed.clear();
+    keys = new Key[0];
+    dots = new Dot[0];
+    size = 0;
+    last = -1;
   }
 
   public boolean isEmpty() { return fewest == NONE_YET && confirmed.isEmpty(); }

@@ -113,4 +113,18 @@ class RecentWritesTest {
     assertThat(writes.latest()).isEmpty();
     assertThat(writes.ask(2, false, false, false).atMost()).isEqualTo(new Figure(1, true));
   }
+
+  @Test
+  void droppedWritesTakeNoMemoryAndLimitTheNextAnswer() {
+    writes.wrote(key(1), new Dot(1, 5), 2);
+    writes.onAnswer(writes.ask(1, false, false, false), new RecentWrites.Figure(1, true), false);
+    writes.wrote(key(2), new Dot(1, 6), 3);
+    assertThat(writes.bytes()).isPositive();
+    writes.drop();
+    assertThat(writes.bytes()).isZero();
+    writes.wrote(key(3), new Dot(1, 7), 3);
+    var question = writes.ask(2, false, false, false);
+    assertThat(question.writes()).hasSize(1);
+    assertThat(question.atMost().others()).isEqualTo(1);
+  }
 }

@@ -69,6 +69,7 @@ public final class ClientConnection implements Caller {
   private final ReplyHold replies;
   private final StrangerHold stranger;
   private final StrangerHold smallInput;
+  private final StrangerHold recentWrites;
   private final Reservation watched;
   private final Listener listener;
   private final Tracker tracker;
@@ -104,6 +105,7 @@ public final class ClientConnection implements Caller {
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
     this.stranger = loop.clients().strangerHold();
     this.smallInput = loop.clients().smallInputHold(loop.limits().inputLimitBytes());
+    this.recentWrites = loop.clients().recentWritesHold(loop.limits().inputLimitBytes() / 2);
     this.listener = new Listener(
         isSentinel ? loop.clients().sentinelChannels(socket.isSsl()) : loop.clients().channels(), this,
         Reservation.forChannels(loop.memory()));
@@ -464,6 +466,14 @@ public final class ClientConnection implements Caller {
     }
   }
 
+  private void countRecentWrites() {
+    var writes = session.terms.writes();
+    if (!closed && !recentWrites.fits(writes.bytes())) {
+      writes.drop();
+      recentWrites.fits(0);
+    }
+  }
+
   /** The input for which the connection does not wait for memory. */
   private long uncountedBytes() {
     return Math.min(ByteBudget.LARGE_BYTES, decoder.bufferedBytes())
@@ -668,6 +678,7 @@ public final class ClientConnection implements Caller {
       return;
     }
     countStranger();
+    countRecentWrites();
     onOutput();
     if (closing.isBegun() && pipeline.isEmpty() && outlet.isFree()) {
       closing.onAnswered(outlet.unsentBytes() == 0);
@@ -740,6 +751,7 @@ public final class ClientConnection implements Caller {
     replies.close();
     stranger.fits(0);
     smallInput.fits(0);
+    recentWrites.fits(0);
     loop.onClosed(this);
     onOutput();
   }

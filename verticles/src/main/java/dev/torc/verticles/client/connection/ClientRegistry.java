@@ -47,6 +47,7 @@ public final class ClientRegistry {
   private final Monitors monitors = new Monitors(channels);
   private final AtomicLong strangerBytes = new AtomicLong();
   private final AtomicLong smallInputBytes = new AtomicLong();
+  private final AtomicLong recentWriteBytes = new AtomicLong();
   private volatile int limit;
   private volatile boolean isProtected;
   private volatile boolean isIsolated;
@@ -123,6 +124,11 @@ public final class ClientRegistry {
   /** @param limitBytes for all connections together */
   StrangerHold smallInputHold(long limitBytes) {
     return new StrangerHold(smallInputBytes, FREE_INPUT_BYTES, limitBytes);
+  }
+
+  /** @param limitBytes for the writes that all connections keep for WAIT */
+  StrangerHold recentWritesHold(long limitBytes) {
+    return new StrangerHold(recentWriteBytes, FREE_INPUT_BYTES, limitBytes);
   }
 
   /** Whether clients of other machines are refused while the default user needs no password. */
