@@ -13,6 +13,7 @@ import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.net.ClientSSLOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -114,6 +115,21 @@ class TlsClientsTest {
     try (var socket = tls(Optional.empty()).createSocket("127.0.0.1", node.config().httpPort())) {
       socket.getOutputStream().write("GET /health HTTP/1.1\r\nHost: n\r\nConnection: close\r\n\r\n".getBytes(US_ASCII));
       assertThat(new String(socket.getInputStream().readAllBytes(), US_ASCII)).startsWith("HTTP/1.1 200 OK");
+    }
+  }
+
+  @Test
+  void aBlockedClientThatEndsOnlyItsTlsTakesNoElement() throws IOException {
+    int port = node.config().client().port();
+    try (var tcp = new Socket("127.0.0.1", port); var other = connect(Optional.of("shop"))) {
+      tcp.setSoTimeout(30_000);
+      var secure = tls(Optional.of("shop")).createSocket(tcp, "127.0.0.1", port, false);
+      secure.getOutputStream().write("PING\r\nBLPOP shop:jobs 0\r\n".getBytes(US_ASCII));
+      assertThat(new String(secure.getInputStream().readNBytes(7), US_ASCII)).isEqualTo("+PONG\r\n");
+      secure.shutdownOutput();
+      tcp.getInputStream().readAllBytes();
+      assertThat(other.ask("RPUSH shop:jobs job")).isEqualTo(":1");
+      assertThat(other.ask("LPOP shop:jobs")).isEqualTo("'job'");
     }
   }
 

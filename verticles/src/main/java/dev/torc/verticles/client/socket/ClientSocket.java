@@ -9,6 +9,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
@@ -30,7 +31,9 @@ public final class ClientSocket {
   private static final class EndOfInput extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-      if (event == ChannelInputShutdownEvent.INSTANCE) {
+      // After its close_notify, a client of TLS may keep TCP open until the node answers.
+      if (event == ChannelInputShutdownEvent.INSTANCE
+          || (event instanceof SslCloseCompletionEvent notice && notice.isSuccess())) {
         context.fireChannelRead(Unpooled.EMPTY_BUFFER);
         context.fireChannelReadComplete();
       }
