@@ -156,6 +156,19 @@ class TransferTest {
   }
 
   @Test
+  void aLargeKeyHasItsExpiryFromItsFirstPartOn() {
+    var source = keep(RedisServer.start(OPEN));
+    call(source.port(), "EVAL", "for i = 1, 60000 do redis.call('SADD', 'large', i) end return 0", "0");
+    write(source, "PEXPIREAT large " + SampleData.LATE);
+    imports.add(Torc.start(directory.resolve("import.log"), line("import", save(source))));
+    Eventually.that("the key has begun", LIMIT, () -> call(cluster.port(0), "EXISTS", "large").equals(1L));
+    var expiry = call(cluster.port(0), "PEXPIRETIME", "large");
+    assertThat(imports.getLast().onExit().join().exitValue()).isZero();
+    assertThat(expiry).isEqualTo(Long.valueOf(SampleData.LATE));
+    assertThat(call(cluster.port(0), "SCARD", "large")).isEqualTo(60_000L);
+  }
+
+  @Test
   void aFileThatIsCutShortWritesNothing() throws IOException {
     var source = keep(RedisServer.start(OPEN));
     fill(source, false);

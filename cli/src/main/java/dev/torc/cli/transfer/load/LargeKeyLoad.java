@@ -13,6 +13,7 @@ import dev.torc.protocol.rdb.DumpedElement;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,9 +50,6 @@ final class LargeKeyLoad {
       if (part.isLast()) {
         addState(stream);
       }
-    }
-    if (part.isLast() && head.expiresAtMillis() != 0) {
-      queue(words("PEXPIREAT", head.name(), head.expiresAtMillis()));
     }
     send();
   }
@@ -92,16 +90,24 @@ final class LargeKeyLoad {
     commands.add(command);
   }
 
+  /** Each transaction sets the expiry. A continued import skips a key that has expired, so no part may outlive it. */
   private void send() {
+    if (head.expiresAtMillis() != 0) {
+      commands.add(words("PEXPIREAT", head.name(), head.expiresAtMillis()));
+    }
     var next = commands.stream().map(ClusterAccess::command).toList();
     commands.clear();
     await();
     open = client.transaction(next);
   }
 
-  /** Only XCLAIM answers with an empty array, if the stream lacks the entry. */
+  /** Only XCLAIM answers with an empty array, if the stream lacks the entry. An expired key lacks nothing. */
   void await() {
-    for (var reply : ClusterAccess.await(open)) {
+    var replies = ClusterAccess.await(open);
+    if (head.hasExpired(SystemClock.wallMillis())) {
+      return;
+    }
+    for (var reply : replies) {
       if (reply.kind() == TorcReply.Kind.ERROR) {
         report.problem("skipped a part of " + head + ": " + reply.asText());
       } else if (reply.kind() == TorcReply.Kind.ARRAY && reply.asList().isEmpty()) {
