@@ -35,7 +35,7 @@ record Architecture(String root) {
   private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
       "reaping", "topology", "restore",
       "session", "notification", "commit.ledger", "commit.decision", "commit.ordered", "fitness", "sentinel");
-  private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table",
+  private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "batch", "table",
       "wire",
       "storage", "message", "migration", "copies", "disk",
       "policy", "requirement", "version",
@@ -63,7 +63,8 @@ record Architecture(String root) {
       Map.entry("cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of(""))),
       Map.entry("cluster.membership", List.of(List.of("detection"), List.of(""), List.of("start"))),
       Map.entry("cluster",
-          List.of(List.of("commit.batch"), List.of("commit.execution"), List.of("coordination.operation"),
+          List.of(List.of("batch"), List.of("storage"), List.of("message"), List.of("wire"),
+              List.of("commit.execution"), List.of("coordination.operation"),
               List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
                   "commit.ordered"),
               List.of("coordination"))),

@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.commit.batch.LedgerState;
+import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.commit.ledger.LedgerFigures;

@@ -3,7 +3,7 @@ package dev.torc.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;

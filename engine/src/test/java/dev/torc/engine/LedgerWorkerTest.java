@@ -6,8 +6,8 @@ import static dev.torc.engine.LedgerSteps.creating;
 import static dev.torc.engine.LedgerSteps.end;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.commit.ledger.RecordTask;

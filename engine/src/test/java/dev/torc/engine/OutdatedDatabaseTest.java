@@ -2,7 +2,7 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.copies.DiskVerdict;
 import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.disk.Disks;

@@ -2,9 +2,9 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Verdict;
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.Fetched;
 import dev.torc.cluster.commit.execution.Round;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.coordination;
 
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.commit.ordered.ContendedWrites;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;

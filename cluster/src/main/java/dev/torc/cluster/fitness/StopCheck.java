@@ -1,6 +1,6 @@
 package dev.torc.cluster.fitness;
 
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Fitness.Trouble;

@@ -1,5 +1,6 @@
 package dev.torc.cluster.message;
 
+import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.element.Survey;
@@ -151,7 +152,12 @@ public sealed interface Outcome {
   record Refused(Reason reason, String detail) implements Outcome {}
 
   /** The request may have been applied, or may still be applied later. */
-  record Uncertain(String detail) implements Outcome {}
+  record Uncertain(String detail) implements Outcome {
+    /** For the repetition of a request whose reply was not kept. No further repetition learns more. */
+    public static final Outcome REPLY_LOST = new Uncertain(
+        "the command was applied, but its reply was lost with its executor; replicas keep " + KeptReply.MOST_BYTES
+            + " bytes of a reply");
+  }
 
   enum Reason {
     /** The read level was not reached. */

@@ -1,6 +1,6 @@
 package dev.torc.cluster.message;
 
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreStep;

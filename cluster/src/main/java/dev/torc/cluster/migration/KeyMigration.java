@@ -1,6 +1,6 @@
 package dev.torc.cluster.migration;
 
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.KeptReply;
-import dev.torc.cluster.commit.batch.Place;
-import dev.torc.cluster.commit.batch.Proposal;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Proposal;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;

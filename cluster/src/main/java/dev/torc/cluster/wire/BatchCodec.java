@@ -1,13 +1,13 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.KeptReply;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Place;
-import dev.torc.cluster.commit.batch.Proposal;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Holders;

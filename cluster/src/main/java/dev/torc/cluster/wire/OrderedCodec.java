@@ -1,6 +1,6 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;

@@ -2,11 +2,11 @@ package dev.torc.engine.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Place;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;

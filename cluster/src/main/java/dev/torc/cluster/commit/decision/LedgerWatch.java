@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.decision;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.LedgerState;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.Hlc;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.commit.batch.HashedKeys;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Piece;
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.HashedKeys;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Piece;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.commit.batch.Piece;
-import dev.torc.cluster.commit.batch.Place;
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Piece;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.StoreAnswer;

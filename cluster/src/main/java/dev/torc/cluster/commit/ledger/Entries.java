@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.Proposal;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.BatchAnswer;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.time.Moment;
 

@@ -6,12 +6,12 @@ import static dev.torc.cluster.commit.ledger.LedgerAnswers.LATE;
 import static dev.torc.cluster.commit.ledger.LedgerAnswers.UNREADABLE;
 import static dev.torc.cluster.commit.ledger.LedgerAnswers.busy;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.LedgerState;
-import dev.torc.cluster.commit.batch.Place;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.LedgerState;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;

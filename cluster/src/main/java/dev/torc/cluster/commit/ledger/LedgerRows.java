@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;

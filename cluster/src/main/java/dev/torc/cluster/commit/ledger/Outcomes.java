@@ -3,9 +3,9 @@ package dev.torc.cluster.commit.ledger;
 import static dev.torc.cluster.commit.ledger.LedgerAnswers.CONFIRMED;
 import static dev.torc.cluster.commit.ledger.LedgerAnswers.busy;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;

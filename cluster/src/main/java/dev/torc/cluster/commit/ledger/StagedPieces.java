@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.commit.batch.HashedKeys;
-import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.batch.HashedKeys;
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;

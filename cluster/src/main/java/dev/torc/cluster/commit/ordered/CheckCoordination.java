@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.KeptReply;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Piece;
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Piece;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.EventContext;

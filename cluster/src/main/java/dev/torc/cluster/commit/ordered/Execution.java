@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.Fetched;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Lane;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.ordered;
 
-import static dev.torc.cluster.commit.batch.BatchHeader.LEAST_PATIENCE_MILLIS;
+import static dev.torc.cluster.batch.BatchHeader.LEAST_PATIENCE_MILLIS;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.ByteTime;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Quorum;
 import dev.torc.cluster.coordination.operation.Refusals;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.coordination.operation.EventContext;
@@ -124,7 +124,7 @@ final class Retries {
   private void answerAgain(Execution execution, KeptReply kept, EventContext context) {
     int majority = Level.QUORUM.required(executor.place(execution.request.key(), context).nodes().owners());
     execution.answer(kept.reply().<Outcome>map(reply -> new Outcome.Executed(reply, List.of(), false, majority))
-        .orElse(KeptReply.LOST), context);
+        .orElse(Outcome.Uncertain.REPLY_LOST), context);
   }
 
   /** Whether the request goes to another executor, or waits here before it runs again. */

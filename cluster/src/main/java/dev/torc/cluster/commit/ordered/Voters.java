@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Fitness;

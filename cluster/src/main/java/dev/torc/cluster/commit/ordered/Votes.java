@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;

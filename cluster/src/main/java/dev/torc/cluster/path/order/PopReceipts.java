@@ -1,6 +1,5 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
@@ -179,7 +178,7 @@ public final class PopReceipts {
         outcome -> {
           if (outcome instanceof Outcome.Executed executed) {
             ProgramResult.decode(executed.reply()).forEach(then);
-          } else if (loop.wallMillis() < command.deadlineMillis && !outcome.equals(KeptReply.LOST)) {
+          } else if (loop.wallMillis() < command.deadlineMillis && !outcome.equals(Outcome.Uncertain.REPLY_LOST)) {
             loop.after(LOOK_NANOS, () -> runOnce(command, giveUp, then));
           } else {
             giveUp.run();

@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.history;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimKernel;

@@ -2,12 +2,12 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.Asked;

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimDirectory.Snapshot;

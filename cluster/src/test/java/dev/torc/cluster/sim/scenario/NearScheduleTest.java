@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.batch.Proposal;
-import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.SingleEffects;

@@ -1,4 +1,4 @@
-package dev.torc.cluster.commit.batch;
+package dev.torc.cluster.batch;
 
 /**
  * A value of the Paxos instance that decides a batch.

@@ -1,4 +1,4 @@
-package dev.torc.cluster.commit.batch;
+package dev.torc.cluster.batch;
 
 import dev.torc.cluster.key.Key;
 

@@ -1,4 +1,4 @@
-package dev.torc.cluster.commit.batch;
+package dev.torc.cluster.batch;
 
 /** What any thread may ask about a ledger. The answer may be out of date. */
 public interface LedgerState {

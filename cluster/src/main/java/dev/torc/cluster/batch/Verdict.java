@@ -1,4 +1,4 @@
-package dev.torc.cluster.commit.batch;
+package dev.torc.cluster.batch;
 
 /** The outcome of a batch. */
 public enum Verdict {
