@@ -34,7 +34,11 @@ import java.util.stream.Stream;
 record Architecture(String root) {
   private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
       "reaping", "topology", "restore",
-      "session", "notification", "commit.ledger", "commit.decision", "commit.ordered", "fitness", "sentinel");
+      "session", "notification", "commit.ledger", "commit.decision", "commit.level", "commit.route", "commit.executor",
+      "commit.ordered", "fitness", "sentinel");
+  /** These parts of the commit protocol consist of coordinations, and so belong to that feature. */
+  private static final List<String> COORDINATIONS = List.of("commit.level", "commit.route", "commit.executor",
+      "commit.ordered");
   private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "batch", "table",
       "wire",
       "storage", "message", "migration", "copies", "disk",
@@ -65,6 +69,7 @@ record Architecture(String root) {
       Map.entry("cluster",
           List.of(List.of("batch"), List.of("storage"), List.of("message"), List.of("wire"),
               List.of("commit.execution"), List.of("coordination.operation"),
+              List.of("commit.level", "commit.route"), List.of("commit.executor"),
               List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
                   "commit.ordered"),
               List.of("coordination"))),
@@ -302,8 +307,7 @@ record Architecture(String root) {
       @Override
       public SliceIdentifier getIdentifierOf(JavaClass type) {
         return FEATURES.stream().filter(feature -> isBelow(type, "cluster." + feature)).findFirst()
-            // The executor's side of the commit protocol consists of coordinations.
-            .map(feature -> feature.equals("commit.ordered") ? "coordination" : feature)
+            .map(feature -> COORDINATIONS.contains(feature) ? "coordination" : feature)
             .map(SliceIdentifier::of).orElseGet(SliceIdentifier::ignore);
       }
 

@@ -12,6 +12,9 @@ import dev.torc.cluster.version.StoredRecord;
  * @param writes the new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read
  */
 public record KeyPart(Key key, long fingerprint, int anchor, StoredRecord writes) {
+  /** What a key or an element adds to the time of a request, as so many bytes of values do. */
+  public static final int BYTES_OF_A_KEY = 100;
+
   public KeyPart {
     Outlines.requireWhole(writes);
   }

@@ -1,7 +1,9 @@
 package dev.torc.cluster.batch;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.Ring;
 import java.util.function.Predicate;
 
 /**
@@ -23,5 +25,9 @@ public record Place(int slot, int replicas, PreferenceList nodes) {
       }
     }
     return 2 * owners > nodes.owners() && (!nodes.isMoving() || 2 * next > Long.bitCount(nodes.next()));
+  }
+
+  public static Place of(Key key, int replicas, Ring ring) {
+    return new Place(key.slot(), replicas, ring.preferenceList(key.slot(), replicas));
   }
 }

@@ -1,7 +1,7 @@
 /**
- * The commit protocol of ordered commands. An executor ({@code ordered}) runs requests on copies of keys
- * ({@code execution}), and sends a {@code batch} to the {@code ledger} of each replica. If the executor is lost, the
- * replicas reach the {@code decision} without it.
+ * The commit protocol of ordered commands. An {@code ordered} request takes its {@code route} to an {@code executor}.
+ * The executor runs it on copies of keys ({@code execution}), and sends a batch to the {@code ledger} of each replica.
+ * The reply waits for its {@code level}. If the executor is lost, the replicas reach the {@code decision} without it.
  *
  * <p>
  * Read first: {@link dev.torc.cluster.storage.BatchStep}, which lists the messages. It and its answers are cases of the

@@ -1,9 +1,9 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.executor.Executor;
 import dev.torc.cluster.commit.ordered.ContendedWrites;
-import dev.torc.cluster.commit.ordered.Executor;
-import dev.torc.cluster.commit.ordered.Routes;
+import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.Coordination.Failure;
 import dev.torc.cluster.coordination.operation.CoordinatorAffinity;

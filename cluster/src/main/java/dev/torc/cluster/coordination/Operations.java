@@ -1,8 +1,8 @@
 package dev.torc.cluster.coordination;
 
+import dev.torc.cluster.commit.executor.Executor;
+import dev.torc.cluster.commit.level.GatherCoordination;
 import dev.torc.cluster.commit.ordered.ContendedWrites;
-import dev.torc.cluster.commit.ordered.Executor;
-import dev.torc.cluster.commit.ordered.GatherCoordination;
 import dev.torc.cluster.commit.ordered.OrderedCoordination;
 import dev.torc.cluster.commit.ordered.PublicationCoordination;
 import dev.torc.cluster.commit.ordered.Publications;
@@ -86,7 +86,7 @@ final class Operations {
       case Request.ScanHere scan ->
         new LocalCoordination(new StoreStep.Scan(scan.database(), scan.ranges(), scan.from(), scan.limit()), target);
       case Request.Flush flush -> new FlushCoordination(flush, target);
-      case Request.Gather gather -> GatherCoordination.of(gather, executor, target);
+      case Request.Gather gather -> GatherCoordination.of(gather, target);
       case Request.AcceptLoss accept -> new AcceptLossCoordination(accept, target);
     };
   }

@@ -2,7 +2,7 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.commit.ordered.BatchWindow;
+import dev.torc.cluster.commit.executor.BatchWindow;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;

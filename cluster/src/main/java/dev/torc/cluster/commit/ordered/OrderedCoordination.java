@@ -1,7 +1,15 @@
 package dev.torc.cluster.commit.ordered;
 
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.RecordReply;
+import dev.torc.cluster.commit.executor.Executor;
+import dev.torc.cluster.commit.executor.StagingCoordination;
+import dev.torc.cluster.commit.level.CommitLevel;
+import dev.torc.cluster.commit.level.KeyLevels;
+import dev.torc.cluster.commit.route.ExecutorWatch;
+import dev.torc.cluster.commit.route.HandOverCoordination;
+import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
@@ -202,7 +210,7 @@ public final class OrderedCoordination extends Coordination {
       refuse(refusal.get(), context);
       return;
     }
-    allowForBytes(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), context.config());
+    allowForBytes(work.bytes() + (long) KeyPart.BYTES_OF_A_KEY * keys.size(), context.config());
     takeId(context);
     sinceMillis = context.now().wallMillis();
     var noted = routes.anchor(keys, context.now());
@@ -236,7 +244,7 @@ public final class OrderedCoordination extends Coordination {
   private void sendNearby(EventContext context) {
     var nearest = keys.isEmpty()
         ? context.self()
-        : Routes.nearest(own.place(mainKey(), context).nodes(), anchor, context);
+        : Routes.nearest(context.place(mainKey()).nodes(), anchor, context);
     isNearby = nearest.equals(context.self()) || !nearest.equals(routes.choose(anchor, passedOver, context));
     sendTo(nearest, context);
   }
@@ -275,7 +283,7 @@ public final class OrderedCoordination extends Coordination {
       return Optional.of(new Outcome.Refused(Outcome.Reason.BUSY, "the deadline has passed by this node's clock"));
     }
     for (var key : keys) {
-      var refusal = levels.refusal(key, own.place(key, context), true, context);
+      var refusal = levels.refusal(key, context.place(key), true, context);
       if (refusal.isPresent()) {
         return Optional.of(refusal.get());
       }
@@ -431,7 +439,7 @@ public final class OrderedCoordination extends Coordination {
       case Outcome.Refused it when mayBeApplied() ->
         finish(
             new Outcome.Uncertain("an executor gave no answer, and the command may be applied; the next one answered: "
-                + it.detail().replace(Executor.NOTHING_APPLIED, "")),
+                + it.detail().replace(Refusals.NOTHING_APPLIED, "")),
             context);
       default -> finish(outcome, context);
     }

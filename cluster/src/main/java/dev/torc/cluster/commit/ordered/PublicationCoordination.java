@@ -1,6 +1,10 @@
 package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.commit.executor.Executor;
+import dev.torc.cluster.commit.executor.KeyClaim;
+import dev.torc.cluster.commit.level.GatherCoordination;
+import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -117,7 +121,7 @@ public final class PublicationCoordination extends CompositeCoordination {
   }
 
   private Terms terms(Key key, EventContext context) {
-    return new Terms(Level.QUORUM, own.place(key, context).replicas(), 0);
+    return new Terms(Level.QUORUM, context.place(key).replicas(), 0);
   }
 
   @Override
@@ -290,7 +294,7 @@ public final class PublicationCoordination extends CompositeCoordination {
           context.requirements(), context.ring()).write(asked.to());
       if (!level.isMajority()) {
         published = outcome;
-        context.open(GatherCoordination.of(asked.to(), level, context.config().maxTimeoutMillis(), own,
+        context.open(GatherCoordination.of(asked.to(), level, context.config().maxTimeoutMillis(),
             new ReplyTarget.Part(this, LEVEL)));
         return;
       }

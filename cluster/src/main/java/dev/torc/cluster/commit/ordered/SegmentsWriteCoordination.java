@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
+import dev.torc.cluster.commit.executor.Executor;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;

@@ -1,6 +1,8 @@
 /**
- * Ordered commands, from the client's node to their commit. {@link dev.torc.cluster.commit.ordered.OrderedCoordination}
- * sends a request to its executor. The {@link dev.torc.cluster.commit.ordered.Executor} runs it with others, and
- * {@code CommitCoordination} commits their writes as one batch.
+ * An ordered request at the node of its client. It is sent to an executor, and repeated under one id until it has an
+ * outcome. Large copies and contended plain writes become such requests here.
+ *
+ * <p>
+ * Read first: {@link dev.torc.cluster.commit.ordered.OrderedCoordination}.
  */
 package dev.torc.cluster.commit.ordered;

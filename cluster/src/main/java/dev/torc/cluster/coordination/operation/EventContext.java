@@ -1,6 +1,8 @@
 package dev.torc.cluster.coordination.operation;
 
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
@@ -31,6 +33,11 @@ public interface EventContext {
   CoordinatorConfig config();
 
   Requirements requirements();
+
+  /** The replicas of a key, under its policy. */
+  default Place place(Key key) {
+    return Place.of(key, requirements().replicas(key), ring());
+  }
 
   /** Whether the node is up, as far as this coordinator knows. This node always is. */
   boolean isLive(NodeId node);

@@ -10,6 +10,8 @@ import java.util.Optional;
 
 /** The outcomes and texts of refused requests: what the request needed, and what was available. */
 public final class Refusals {
+  public static final String NOTHING_APPLIED = "; nothing was applied";
+
   public static final StoreAnswer.Failed LATE = new StoreAnswer.Failed(StoreAnswer.Cause.LATE,
       "the request arrived after its deadline");
 

@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.commit.ordered.BatchWindow;
+import dev.torc.cluster.commit.executor.BatchWindow;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.sim.kernel.KernelLoop;

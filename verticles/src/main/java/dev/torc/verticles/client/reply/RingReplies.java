@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.commit.ordered.Routes;
+import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;

@@ -1,0 +1,242 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Piece;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.commit.execution.KeyResult;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.level.CommitLevel;
+import dev.torc.cluster.commit.level.LevelCheck;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Groups of a round that are committed, or checked, together. */
+final class Draft {
+  private static final int MOST_VERSIONS = 128;
+
+  final List<Round.Done<Execution>> jobs = new ArrayList<>();
+  final List<KeyResult> keys = new ArrayList<>();
+  final List<KeyPart> parts = new ArrayList<>();
+
+  /** Each once. The first one has the executor as a replica, if any has. */
+  final List<Place> places = new ArrayList<>();
+
+  /** Of each of the {@link #parts}. */
+  private final List<Place> placeOf = new ArrayList<>();
+  /** In place of keys and parts, if the batch is large. */
+  final List<Piece> pieces;
+  /** Null until they are needed. */
+  private List<Place> quorums;
+  final List<NodeId> replicas;
+
+  /** Those that the replicas keep. They are added when the votes begin. */
+  final List<KeptReply> replies = new ArrayList<>();
+  /** Whether it may be combined with other drafts. */
+  boolean isShared = true;
+
+  long bytes;
+
+  /** What its executor counts for it, until the votes have ended. */
+  long chargedBytes;
+
+  Draft(Round.Group<Execution> group, Function<Key, Place> placed, NodeId self) {
+    jobs.addAll(group.jobs());
+    keys.addAll(group.keys());
+    pieces = group.packed().pieces();
+    int anchor = Slot.COUNT - 1;
+    for (var job : jobs) {
+      anchor = Math.min(anchor, job.id().request.anchor());
+      bytes += job.reply().size();
+      isShared &= job.id().sharesBatch();
+    }
+    var distinct = new LinkedHashSet<Place>();
+    for (var key : keys) {
+      parts.add(new KeyPart(key.key(), key.fingerprint(), anchor, key.writes()));
+      placeOf.add(placed.apply(key.key()));
+      distinct.add(placeOf.getLast());
+      bytes += parts.getLast().bytes() + KeyPart.BYTES_OF_A_KEY * (1L + key.writes().elements().size());
+    }
+    // Replicas write each piece twice.
+    pieces.forEach(piece -> bytes += 2L * piece.parts().size());
+    places.addAll(pieces.isEmpty() ? distinct : group.packed().places());
+    for (int i = 0; i < places.size() && !places.getFirst().nodes().contains(self); i++) {
+      Collections.swap(places, 0, i);
+    }
+    quorums = pieces.isEmpty() ? null : group.packed().quorums();
+    replicas = BatchHeader.replicas(pieces.isEmpty() ? places : quorums);
+  }
+
+  /** One place for each list of replicas, which is enough to decide on majorities. No draft is added afterwards. */
+  List<Place> quorums() {
+    if (quorums == null) {
+      var byNodes = new LinkedHashMap<PreferenceList, Place>();
+      places.forEach(place -> byNodes.putIfAbsent(place.nodes(), place));
+      quorums = List.copyOf(byNodes.values());
+    }
+    return quorums;
+  }
+
+  /** Whether it needs locks and a sync. Otherwise a check is enough. */
+  boolean needsBatch() {
+    for (var job : jobs) {
+      if (job.hasWritten() || job.id().needsBatch()) {
+        return true;
+      }
+    }
+    return !pieces.isEmpty();
+  }
+
+  /** Whether it has run aside. Its lane then accounts for its keys and its memory. */
+  boolean isAside() {
+    return jobs.getFirst().id().isAside;
+  }
+
+  List<Piece> piecesOf(NodeId node) {
+    return pieces.stream().filter(piece -> piece.replicas().contains(node)).toList();
+  }
+
+  /** Whether a level, or a batch that has failed without them, needs the unfit replicas too. */
+  boolean needsEveryVote() {
+    return jobs.stream().anyMatch(job -> job.id().lackedVotes) || hasLevel();
+  }
+
+  /** Whether a request needs more than any majority. */
+  boolean hasLevel() {
+    return jobs.stream().anyMatch(job -> job.id().hasLevel());
+  }
+
+  boolean hasMajorities(Predicate<NodeId> among) {
+    return quorums().stream().allMatch(place -> place.hasMajority(among));
+  }
+
+  /** Whether a request of a committed batch waits for further replicas. */
+  boolean awaitsLevel() {
+    return pieces.isEmpty() && jobs.stream().anyMatch(job -> job.id().awaitsBatch());
+  }
+
+  /** The most failures of its requests. */
+  int failures() {
+    int most = 0;
+    for (var job : jobs) {
+      most = Math.max(most, job.id().failures);
+    }
+    return most;
+  }
+
+  /** Takes over a draft without a common key. */
+  void add(Draft other) {
+    jobs.addAll(other.jobs);
+    keys.addAll(other.keys);
+    parts.addAll(other.parts);
+    places.addAll(other.places);
+    placeOf.addAll(other.placeOf);
+    bytes += other.bytes;
+  }
+
+  Batch batchOf(BatchHeader header, NodeId replica) {
+    return new Batch(header, partsOf(replica), replies);
+  }
+
+  /** The keys of which the node is a replica. */
+  List<KeyPart> partsOf(NodeId node) {
+    var own = new ArrayList<KeyPart>(parts.size());
+    for (int i = 0; i < parts.size(); i++) {
+      if (placeOf.get(i).nodes().contains(node)) {
+        own.add(parts.get(i));
+      }
+    }
+    return own;
+  }
+
+  long leftMillis(EventContext context) {
+    long most = 1;
+    for (var job : jobs) {
+      most = Math.max(most, job.id().leftMillis(context));
+    }
+    return most;
+  }
+
+  /** The batch is committed, or the check has passed. Answers the requests whose level these replicas reach. */
+  void answer(Votes votes, EventContext context) {
+    int holders = Math.max(votes.holders(), Level.QUORUM.required(places.getFirst().nodes().owners()));
+    var byKey = new LinkedHashMap<Key, KeyResult>();
+    keys.forEach(key -> byKey.put(key.key(), key));
+    for (var job : jobs) {
+      if (!job.id().awaitsBatch()) {
+        continue;
+      }
+      if (job.id().hasLevel() && !isMerged(job.id(), votes, context)) {
+        job.id().onApplied();
+        if (!pieces.isEmpty()) {
+          // No further replica confirms a batch in pieces.
+          job.id().missLevel(context);
+        }
+        continue;
+      }
+      var versions = new ArrayList<Outcome.Executed.Version>();
+      boolean isWhole = pieces.isEmpty();
+      for (var key : isWhole ? job.keys() : List.<Key>of()) {
+        var result = byKey.get(key);
+        boolean isWritten = job.hasWritten() && !result.writes().isEmpty();
+        boolean isWanted = isWritten || job.id().request.wantsVersions();
+        isWhole &= !isWanted || versions.size() < MOST_VERSIONS;
+        if (isWanted && isWhole) {
+          versions.add(new Outcome.Executed.Version(key, result.version(), isWritten,
+              job.id().request.wantsVersions() ? result.fingerprintAfter() : 0));
+        }
+      }
+      job.id().answerAfter(job.id().hasLevel() ? unequal(job.id(), votes, context) : Collections.emptyMap(),
+          new Outcome.Executed(job.reply(), versions, isWhole, holders), job.hasWritten(), context);
+    }
+  }
+
+  /** Whether the replicas of its levels have merged the writes. */
+  private boolean isMerged(Execution execution, Votes votes, EventContext context) {
+    if (!pieces.isEmpty()) {
+      var level = execution.packedLevel;
+      return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::hasMerged, context.ring()));
+    }
+    return IntStream.range(0, parts.size())
+        .filter(i -> parts.get(i).isWritten() && execution.writeLevels.containsKey(parts.get(i).key()))
+        .allMatch(i -> LevelCheck.isReached(execution.writeLevels.get(parts.get(i).key()), placeOf.get(i),
+            votes::hasMerged, context.ring()));
+  }
+
+  /**
+   * The keys at which a replica of the level may lack earlier writes. A command may change nothing because a majority
+   * has its effect already. Its reply promises that effect at the level all the same.
+   */
+  private Map<Key, CommitLevel> unequal(Execution execution, Votes votes, EventContext context) {
+    var declared = new LinkedHashSet<>(execution.request.keys());
+    var unequal = new LinkedHashMap<Key, CommitLevel>(0);
+    for (int i = 0; i < parts.size(); i++) {
+      var part = parts.get(i);
+      var level = execution.writeLevels.get(part.key());
+      // A written string has replaced all that the replica may lack.
+      Predicate<NodeId> isEqual = node -> (!part.isWritten() || votes.hasMerged(node))
+          && (votes.isYes(node) || (part.isWritten() && part.writes().collectionType().isEmpty()));
+      if (level != null && (part.isWritten() || declared.contains(part.key()))
+          && !LevelCheck.isReached(level, placeOf.get(i), isEqual, context.ring())) {
+        unequal.put(part.key(), level);
+      }
+    }
+    return unequal;
+  }
+}

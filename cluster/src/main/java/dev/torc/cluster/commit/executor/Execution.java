@@ -1,0 +1,485 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.commit.execution.Fetched;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.level.CommitLevel;
+import dev.torc.cluster.commit.level.GatherCoordination;
+import dev.torc.cluster.commit.level.KeyLevels;
+import dev.torc.cluster.commit.level.LevelCheck;
+import dev.torc.cluster.commit.level.LevelWait;
+import dev.torc.cluster.commit.route.ExecutorWatch;
+import dev.torc.cluster.commit.route.HandOverCoordination;
+import dev.torc.cluster.commit.route.Routes;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
+ */
+final class Execution extends CompositeCoordination {
+  /** A request that has lost two executors may have ended these nodes. So it gets little memory on this one. */
+  private static final long BYTES_AFTER_LOSS = 4 << 20;
+  /** More than any request gets time for. */
+  private static final long ANY_BYTES = 1L << 40;
+  private static final long LONGEST_PAUSE_MILLIS = 100;
+  /** A request that has waited so long for a long one asks for the time of long work. */
+  private static final long SHORT_WAIT_MILLIS = 200;
+
+  private static final int MOST_CLAIMED = 64;
+  private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
+      "the other replicas answer the executor late or not at all");
+
+  enum Stage {
+    /** In the executor's queue, a round or a fetch. */
+    UNDER_WAY,
+    PAUSED,
+    /** It waits for the replicas of a level above a majority, before a run or after its batch. */
+    GATHERING,
+    /** In a batch that may commit it. */
+    IN_BATCH,
+    ANSWERED
+  }
+
+  final Request.Execute request;
+  private final Executor executor;
+  Stage stage = Stage.UNDER_WAY;
+
+  /** Those that it declares, or has touched in its last run. */
+  List<Key> keys;
+  Fetched fetched = new Fetched();
+
+  /** Whether its last run lacked something. Then it runs again without newcomers, which could lack more. */
+  boolean hasFetched;
+
+  /** Whether {@link #fetched} also has what other requests have lacked. */
+  boolean sharesFetched;
+  /** How many of its batches have failed. */
+  int failures;
+
+  /** How often its keys have changed before the vote, or while they were read. */
+  int differences;
+
+  /** Whether a batch of this executor has it whose outcome is not known. */
+  boolean mayBeApplied;
+
+  /** Whether it is committed, and waits for the replicas of its level. */
+  private boolean isApplied;
+
+  /** Whether a batch with it has failed for a reason of a voter, and not of a key. */
+  boolean lackedVotes;
+
+  /** Whether its last batch has failed only for the keys of other requests. */
+  boolean lostForOthers;
+
+  /** Whether it shares no batch. A full disk may take its writes, and refuse those of the others. */
+  boolean runsAlone;
+
+  /** Whether its last batch has found replicas that differ, and their repair has not ended. */
+  boolean awaitsRepair;
+
+  /** Whether it is among the {@link LongRequests}. */
+  boolean isAside;
+  boolean callsScripts;
+
+  /** Whether one of its runs has written. A read does that if it removes what has expired. */
+  boolean hasWritten;
+
+  /** Whether it reads more from other nodes than it may keep. Its lane then waits for each read. */
+  boolean awaitsReplicas;
+
+  /** Whether it has waited for a long request. Another executor would do the same. */
+  private boolean hasMetLongWork;
+
+  /** The keys at which its runs aside were overtaken, the latest first. */
+  List<Key> contested = List.of();
+
+  /** The keys of its last run whose level of writes is above a majority. */
+  Map<Key, CommitLevel> writeLevels = Collections.emptyMap();
+
+  /** Includes the levels of all keys that a run aside has packed. Only a round of this request writes it. */
+  CommitLevel packedLevel = CommitLevel.MAJORITY;
+
+  /** The keys that it has gathered at their levels of reads. */
+  private Set<Key> gathered = Collections.emptySet();
+
+  /** Its outcome while it gathers keys after its batch; null before. */
+  private Outcome.Executed result;
+
+  /** Why its last batch has failed. */
+  Outcome.Refused trouble;
+
+  /** The executor's {@link Executor#ranMillis} when the request arrived. */
+  private long ranBeforeMillis;
+
+  /** When it has arrived, or has failed last, in steady time. */
+  private long triedSinceMillis;
+
+  /** The keys that their replicas keep for it. */
+  private List<Key> claimed = List.of();
+  private long arrivedMillis;
+  /** When it has arrived, or its last round has ended. */
+  private long queuedMillis;
+
+  Execution(Request.Execute request, Executor executor, ReplyTarget target) {
+    super(target, request.leftMillis());
+    this.request = request;
+    this.executor = executor;
+    this.keys = request.keys();
+    this.isAside = request.work() instanceof Work.Publish;
+  }
+
+  /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
+  boolean needsBatch() {
+    return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
+  }
+
+  /** Whether it shares its next batch with requests for other keys. They can cost it two attempts at most. */
+  boolean sharesBatch() {
+    return failures == 0 || (failures == 1 && lostForOthers);
+  }
+
+  /** Whether it may spoil the run of a long request. */
+  boolean mayWrite() {
+    return !request.onlyReads() || hasWritten;
+  }
+
+  /** Whether the batch of this run keeps its reply. */
+  boolean keepsReply(Round.Done<Execution> run) {
+    return !request.onlyReads() && (run.hasWritten() || needsBatch());
+  }
+
+  /** Whether its client's node may send it again with a later deadline. */
+  boolean mayTakeLonger() {
+    return request.mayTakeLonger() && !mayBeApplied;
+  }
+
+  /** Whether it has only its first time, and can get that of long work. */
+  boolean isOnTrial() {
+    return mayTakeLonger() || (request.extension() == Request.Extension.FIRST && !mayBeApplied);
+  }
+
+  /** How long its next run aside may take. A trial leaves time for the commit, and its work may be lost. */
+  long asideMillis(EventContext context) {
+    return isOnTrial() ? Math.min(context.config().timeoutMillis(), leftMillis(context)) / 4 : leftMillis(context);
+  }
+
+  Round.Job<Execution> job() {
+    long mostBytes = request.sending() == Request.Sending.AFTER_LOSS
+        ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
+        : Long.MAX_VALUE;
+    return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched,
+        failures == 0 && !isAside && executor.absence.isWorthIt());
+  }
+
+  @Override
+  public void start(EventContext context) {
+    ranBeforeMillis = executor.ranMillis(context);
+    triedSinceMillis = context.now().steadyMillis();
+    arrivedMillis = triedSinceMillis;
+    queuedMillis = triedSinceMillis;
+    executor.onArrived(this, context);
+  }
+
+  /** A round has run it between these times. The wait before a further attempt counts as a part of the one before. */
+  void onRan(long fromMillis, long toMillis) {
+    if (failures > spent().retries()) {
+      onRetry(fromMillis - arrivedMillis);
+    } else if (!hasFetched) {
+      spend(Spent.inQueue(fromMillis - queuedMillis));
+    }
+    spend(Spent.executing(toMillis - fromMillis));
+    queuedMillis = toMillis;
+  }
+
+  /**
+   * Other batches were in the way at these keys. If that happens again, or after a slow attempt, the replicas keep the
+   * keys for the time of two more attempts.
+   */
+  void onOvertaken(List<Key> lost, EventContext context) {
+    long tookMillis = context.now().steadyMillis() - triedSinceMillis;
+    triedSinceMillis += tookMillis;
+    if (isAside) {
+      contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
+    } else if (!lost.isEmpty() && !Routes.lags(request.anchor(), context)
+        && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+      claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
+      // If this executor dies, the requests of others must outlast its claim.
+      long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
+      claim(claimed, Math.min(mostMillis, 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
+    }
+  }
+
+  private void claim(List<Key> wanted, long millis, EventContext context) {
+    var claim = new BatchStep.Claim(request.id(), request.deadlineMillis(), executor.name(), wanted,
+        Math.max(0, millis));
+    executor.tellReplicas(claimed, claim, context);
+  }
+
+  /**
+   * It waits for a long request, or for a lane. It keeps two thirds of its time for itself, however long that takes.
+   */
+  void onLongWait(EventContext context) {
+    hasMetLongWork = true;
+    boolean needsTime = isOnTrial()
+        ? ageMillis(context) > SHORT_WAIT_MILLIS
+        : request.extension() == Request.Extension.FURTHER && !mayBeApplied
+            && ageMillis(context) > request.leftMillis() / 3;
+    if (needsTime && stage != Stage.IN_BATCH) {
+      answer(Outcome.LacksTime.FOR_LONG_WORK, context);
+    }
+  }
+
+  // ---- Levels above a majority.
+
+  boolean hasLevel() {
+    return !writeLevels.isEmpty() || !packedLevel.isMajority();
+  }
+
+  CommitLevel strictestLevel() {
+    return writeLevels.values().stream().reduce(packedLevel, CommitLevel::and);
+  }
+
+  /** Whether only the answers to its batch or check can end it. */
+  boolean awaitsBatch() {
+    return stage != Stage.ANSWERED && stage != Stage.GATHERING;
+  }
+
+  /**
+   * Takes the levels of its present keys. Returns whether it has left the queue, because a majority may lack writes
+   * that a read at these levels must see. It runs again when a majority has them.
+   */
+  boolean gathers(EventContext context) {
+    if (request.levels().isMajority()) {
+      return false;
+    }
+    var levels = KeyLevels.of(request, context);
+    writeLevels = KeyLevels.aboveMajority(keys, levels::write);
+    var unread = KeyLevels.aboveMajority(keys.stream().filter(key -> !gathered.contains(key)).toList(), levels::read);
+    if (unread.isEmpty()) {
+      return false;
+    }
+    gathered = new LinkedHashSet<>(gathered);
+    gathered.addAll(unread.keySet());
+    forgetFetched(context);
+    gather(unread, "read", context);
+    return true;
+  }
+
+  /** Answers when the replicas of these levels are equal. */
+  void answerAfter(Map<Key, CommitLevel> unequal, Outcome.Executed outcome, boolean hasWritten, EventContext context) {
+    if (unequal.isEmpty()) {
+      answer(outcome, context);
+      return;
+    }
+    if (hasWritten) {
+      onApplied();
+    }
+    result = outcome;
+    gather(unequal, "write", context);
+  }
+
+  /** It ends before this request, which may then ask for more time. */
+  private void gather(Map<Key, CommitLevel> levels, String side, EventContext context) {
+    stage = Stage.GATHERING;
+    trouble = new Outcome.Refused(request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
+        side + " level " + levels.values().iterator().next().level() + " was not reached");
+    context
+        .open(new LevelWait(levels, Math.max(1, leftMillis(context) * 9 / 10), new ReplyTarget.Part(this)));
+  }
+
+  @Override
+  public void onPart(Outcome outcome, EventContext context) {
+    if (outcome.equals(GatherCoordination.REPAIRING) && mayTakeLonger()) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
+    } else if (!(outcome instanceof Outcome.Gathered)) {
+      refuse(trouble, context);
+    } else if (result != null) {
+      answer(result, context);
+    } else {
+      trouble = null;
+      executor.repeat(List.of(this));
+    }
+  }
+
+  void onApplied() {
+    isApplied = true;
+    mayBeApplied = true;
+  }
+
+  /**
+   * A node may receive requests while its own messages are lost or late. It gives the request of a peer back early, so
+   * that another executor has time. Any other request ends after one timeout if the replicas of its level are silent.
+   */
+  void endIfStuck(EventContext context) {
+    if (isAside || stage == Stage.ANSWERED) {
+      return;
+    }
+    long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
+    if (request.mayBeGivenBack()
+        && (isOverdue(context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
+            || (failures > 0 && Routes.lags(request.anchor(), context)))) {
+      refuse(UNANSWERED, context);
+    } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
+      refuseForTrouble(" in " + timeoutMillis + " ms", context);
+    }
+  }
+
+  /**
+   * Whether half of its time has passed in waits that another executor may not have. The last timeout is for that one.
+   */
+  private boolean isOverdue(EventContext context) {
+    long timeoutMillis = context.config().timeoutMillis();
+    long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis), request.leftMillis() - timeoutMillis);
+    long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
+    return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
+        && !hasMetLongWork;
+  }
+
+  /** Whether the replicas that were not silent for so long are too few. */
+  private boolean isCutOff(long silentMillis, EventContext context) {
+    Predicate<NodeId> answers = node -> node.equals(context.self())
+        || (context.isLive(node) && context.silentMillis(node) <= silentMillis);
+    var place = context.place(request.key());
+    if (!place.hasMajority(answers)) {
+      return true;
+    }
+    if (request.levels().isMajority() || request.mayBeGivenBack()) {
+      return false;
+    }
+    var levels = KeyLevels.of(request, context);
+    var level = levels.read(request.key()).and(levels.write(request.key()));
+    return !LevelCheck.isReached(level, place, answers, context.ring());
+  }
+
+  long ageMillis(EventContext context) {
+    return context.now().steadyMillis() - arrivedMillis;
+  }
+
+  void forgetFetched(EventContext context) {
+    context.values().release(this);
+    fetched = new Fetched();
+    hasFetched = false;
+    sharesFetched = false;
+  }
+
+  /** Runs again after a random time, which grows with its failures. */
+  void pause(long random, EventContext context) {
+    stage = Stage.PAUSED;
+    context.wakeAfter(this, Math.floorMod(random, Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(failures, 10))));
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    if (stage == Stage.PAUSED) {
+      executor.repeat(List.of(this));
+    }
+  }
+
+  /** Only the first outcome counts. */
+  void answer(Outcome outcome, EventContext context) {
+    if (stage != Stage.ANSWERED) {
+      end(context);
+      context.reply(this, outcome);
+    }
+  }
+
+  /** After a conflict. Returns whether the request has gone to another node. */
+  boolean handsOver(EventContext context) {
+    if (isApplied || isAside || request.passing() == Request.Passing.TWICE) {
+      return false;
+    }
+    var passed = mayBeApplied ? request.again() : request;
+    var next = executor.routes().handOver(passed, context);
+    if (!next.equals(context.self())) {
+      end(context);
+
+      context.open(new HandOverCoordination(passed.passedOn(leftMillis(context)), next, executor.routes(), mayBeApplied,
+          target()));
+    }
+    return stage == Stage.ANSWERED;
+  }
+
+  private void end(EventContext context) {
+    stage = Stage.ANSWERED;
+    executor.onAnswered(this, context);
+    if (!claimed.isEmpty()) {
+      claim(List.of(), 0, context);
+    }
+    context.end(this);
+  }
+
+  /** The request is committed, and no further replica will confirm its writes. */
+  void missLevel(EventContext context) {
+    if (stage != Stage.ANSWERED) {
+      answer(
+          new Outcome.Uncertain(
+              "the command is applied on a majority, but level " + strictestLevel().level() + " was not reached"),
+          context);
+    }
+  }
+
+  void refuse(Outcome.Refused refused, EventContext context) {
+    if (isApplied) {
+      missLevel(context);
+    } else if (refused.reason() == Outcome.Reason.CONTENTION) {
+      context.announce(Effect.Event.STRONG_CONTENTION);
+    }
+    answer(mayBeApplied || stage == Stage.IN_BATCH
+        ? new Outcome.Uncertain("no majority has confirmed the command, it may be applied; " + refused.detail())
+        : new Outcome.Refused(refused.reason(), refused.detail() + Refusals.NOTHING_APPLIED), context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    boolean hasRunLong = stage == Stage.UNDER_WAY && trouble == null && failures == 0
+        && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2;
+    if (hasRunLong || isAside || hasMetLongWork) {
+      onRanTooLong(context);
+      return;
+    }
+    if (awaitsRepair && stage != Stage.IN_BATCH && mayTakeLonger()) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
+      return;
+    }
+    refuseForTrouble(within(context), context);
+  }
+
+  private void refuseForTrouble(String within, EventContext context) {
+    var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
+    refuse(trouble != null
+        ? new Outcome.Refused(trouble.reason(), trouble.detail() + within)
+        : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within), context);
+  }
+
+  /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
+  void onRanTooLong(EventContext context) {
+    if ((isAside || hasMetLongWork) && isOnTrial() && stage != Stage.IN_BATCH) {
+      answer(Outcome.LacksTime.FOR_LONG_WORK, context);
+    } else if (mayTakeLonger() && stage != Stage.IN_BATCH) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
+    } else {
+      if (isAside && callsScripts && !request.mayTakeLonger()) {
+        context.announce(Effect.Event.SCRIPT_OVERDUE);
+      }
+      refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),
+          context);
+    }
+  }
+}

@@ -1,0 +1,709 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.commit.execution.CopyCache;
+import dev.torc.cluster.commit.execution.KeyResult;
+import dev.torc.cluster.commit.execution.Lane;
+import dev.torc.cluster.commit.execution.PieceWriter;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.execution.ValueBlocks;
+import dev.torc.cluster.commit.level.CommitLevel;
+import dev.torc.cluster.commit.level.KeyLevels;
+import dev.torc.cluster.commit.level.LevelCheck;
+import dev.torc.cluster.commit.route.ExecutorWatch;
+import dev.torc.cluster.commit.route.HandOverCoordination;
+import dev.torc.cluster.commit.route.RelayCoordination;
+import dev.torc.cluster.commit.route.Routes;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Outlines;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Runs ordered requests in rounds, and has their writes committed as batches. An event loop has one. Safety does not
+ * depend on which executor runs a request, because the votes of the replicas check all that it has read.
+ *
+ * <p>
+ * <b>One batch for each key.</b> A key is held while its batch is open. Requests that need it wait in their order, and
+ * form the next batch. So the more requests meet at a key, the larger the batches are.
+ *
+ * <p>
+ * <b>Requests without a common key</b> are independent. Those with the same replicas still share a batch at first,
+ * because that costs less. If it fails for some keys, the other groups share one more. Otherwise each tries alone.
+ *
+ * <p>
+ * <b>A long request</b> leaves its round, and runs on another thread: {@link LongRequests}.
+ */
+public final class Executor {
+  private static final int MOST_OF_A_ROUND = 512;
+
+  /** No round begins while the open batches and checks hold more bytes. */
+  private static final long MOST_OPEN_BYTES = 16 << 20;
+  private static final long MOST_COMBINED_BYTES = 256 << 10;
+  /** A long script may fetch so many times as much as another request. */
+  private static final int FETCHES_ASIDE = 2;
+  /** A node whose requests may fetch less has one lane of each kind for commands, and not two. */
+  private static final long BYTES_FOR_TWO_LANES = 32 << 20;
+  private static final StoreAnswer UNSEEN = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "no replica has answered");
+
+  /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
+  static final int QUICK_FAILURES = 2;
+
+  final Retries retries;
+  final Voters voters = new Voters();
+  final Headers headers = new Headers();
+  private final LongRequests longRequests = new LongRequests(this);
+  private final Routes routes = new Routes();
+  final AbsenceGuess absence = new AbsenceGuess();
+  private final CopyCache cache = new CopyCache();
+
+  private int number;
+  private int count = 1;
+  private long mostFetchedBytes = 64 << 20;
+  private long longRequestMillis;
+  private long nextId;
+  private long fenceMillis;
+
+  private final Map<Long, Execution> byId = new LinkedHashMap<>();
+  private Deque<Execution> waiting = new ArrayDeque<>();
+  private final Set<Key> held = new LinkedHashSet<>();
+  /** Of the open batches and checks, with what they have read. */
+  private long heldBytes;
+  private final BatchWindow window = new BatchWindow();
+  /** Whether a request may be able to run that could not at the last look. */
+  private boolean hasNews;
+
+  /** Whether a request has come back with more time, and must get its old place. */
+  private boolean isUnsorted;
+  /** A read shares no batch, so it does not wait for a place in the window. */
+  private boolean hasNewReads;
+
+  /** Null while no round runs on the executor's own thread. */
+  private Round<Execution> round;
+
+  private long roundBegunMillis;
+  /** How long all ended rounds have taken. */
+  private long ranMillis;
+  /** The round may have read these keys before the end of their batches. */
+  private final Set<Key> releasedInRound = new LinkedHashSet<>();
+
+  public Executor(RandomGenerator random) {
+    this.retries = new Retries(this, cache, random);
+    this.nextId = random.nextLong();
+  }
+
+  /**
+   * This is one of several executors of its node. It gets the anchors with this remainder.
+   *
+   * @param fetchedBytes how much one request may fetch from other nodes
+   */
+  public void share(int remainder, int executors, long fetchedBytes) {
+    number = remainder;
+    count = executors;
+    mostFetchedBytes = fetchedBytes;
+    cache.limitBlocks(ValueBlocks.shareOf(fetchedBytes, executors));
+    longRequests.limitCommands(fetchedBytes < BYTES_FOR_TWO_LANES ? 1 : 2);
+  }
+
+  /** @param millis the time of a request that is long, or waits for a long one */
+  public void allowForLongWork(long millis) {
+    longRequestMillis = millis;
+  }
+
+  public long longRequestMillis() {
+    return longRequestMillis;
+  }
+
+  public BatchWindow window() {
+    return window;
+  }
+
+  public Routes routes() {
+    return routes;
+  }
+
+  /** For requests and batches. Ids start at a random number, so those of two processes differ. */
+  public long nextId() {
+    return nextId++;
+  }
+
+  public int name() {
+    return BatchHeader.executor(nextId);
+  }
+
+  /** The disk of this node has refused a step, or has failed. */
+  public void onDiskFailed(Moment now) {
+    retries.onDiskFailed(now);
+  }
+
+  void tellReplicas(List<Key> keys, BatchStep step, EventContext context) {
+    BatchHeader.replicas(keys.stream().map(key -> context.place(key)).toList()).stream().filter(context::isLive)
+        .forEach(replica -> context.tell(replica, step));
+  }
+
+  // ---- The queue.
+
+  public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
+    if (request.anchor() % count != number && request.sending() != Request.Sending.NEARBY) {
+      return new RelayCoordination(request, target);
+    }
+    var next = routes.handOver(request, context);
+    return next.equals(context.self())
+        ? new Execution(request, this, target)
+        : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, false, target);
+  }
+
+  /**
+   * An executor holds each id once. A second send takes the place of the first one, unless it was passed on. Such a one
+   * may be the older of the two.
+   */
+  void onArrived(Execution execution, EventContext context) {
+    var first = byId.get(execution.request.id());
+    if (first != null && execution.request.passing().isPassedOn()) {
+      execution.answer(HandOverCoordination.FAILED, context);
+      return;
+    }
+    if (first != null) {
+      execution.mayBeApplied = first.mayBeApplied || first.stage == Execution.Stage.IN_BATCH;
+      first.answer(new Outcome.Uncertain("the request was sent again, it may be applied"), context);
+    }
+    byId.put(execution.request.id(), execution);
+    context.announce(Effect.Event.STRONG);
+    routes.onArrived(execution.request, window.hasQueue(waiting.size()), context.now());
+    if (execution.gathers(context)) {
+      return;
+    }
+    if (execution.isAside) {
+      longRequests.add(execution);
+      return;
+    }
+    waiting.add(execution);
+    isUnsorted |= execution.request.extension() == Request.Extension.FURTHER;
+    hasNews = true;
+    hasNewReads |= execution.request.onlyReads();
+  }
+
+  void onAnswered(Execution execution, EventContext context) {
+    if (execution.isAside) {
+      longRequests.onAnswered(execution, context);
+    }
+    byId.remove(execution.request.id(), execution);
+  }
+
+  /** A long request holds its keys no longer. */
+  void onKeysFreed() {
+    hasNews = true;
+  }
+
+  /** The requests run again, before those that wait. */
+  void repeat(List<Execution> executions) {
+    for (var execution : executions.reversed()) {
+      if (execution.stage != Execution.Stage.ANSWERED) {
+        execution.stage = Execution.Stage.UNDER_WAY;
+        if (execution.isAside) {
+          longRequests.add(execution);
+        } else {
+          waiting.addFirst(execution);
+          hasNews = true;
+        }
+      }
+    }
+  }
+
+  /** Whether {@link #beginRound} may find requests. */
+  public boolean wantsRound() {
+    return longRequests.hasNews() || wantsShortRound();
+  }
+
+  private boolean wantsShortRound() {
+    return hasNews && round == null && heldBytes < MOST_OPEN_BYTES && !waiting.isEmpty()
+        && (hasNewReads || !window.holdsBack(waiting.size()));
+  }
+
+  public void onTick(EventContext context) {
+    longRequests.onTick(context);
+    if (longRequests.holdsKeys()) {
+      waiting.stream().filter(it -> longRequests.keepsFrom(it, it.keys)).toList().forEach(it -> it.onLongWait(context));
+    }
+    if (context.values().hasWaiters()) {
+      // The holder of a key may wait for this memory.
+      waiting.stream().filter(it -> it.fetched.bytes() > Outlines.LARGE_BYTES
+          && (hasAny(held, it.keys) || longRequests.keepsFrom(it, it.keys))).forEach(it -> it.forgetFetched(context));
+    }
+    window.onTick();
+    if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
+      onDiskFailed(context.now());
+    }
+    if (!byId.isEmpty()) {
+      byId.values().stream().takeWhile(it -> it.ageMillis(context) > ExecutorWatch.SILENT_MILLIS).toList()
+          .forEach(it -> it.endIfStuck(context));
+    }
+  }
+
+  /**
+   * Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve.
+   */
+  public Optional<Round<?>> beginRound(EventContext context) {
+    var aside = longRequests.next(key -> !held.contains(key), context);
+    return aside.isPresent() ? Optional.of(roundAside(aside.get(), context)) : shortRound(context);
+  }
+
+  private Round<Execution> roundAside(Execution execution, EventContext context) {
+    var levels = KeyLevels.of(execution.request, context);
+    var declared = new LinkedHashSet<>(execution.keys);
+    execution.packedLevel = CommitLevel.MAJORITY;
+    var pieces = Optional.of(new PieceWriter((key, isWritten) -> {
+      execution.packedLevel = execution.packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
+          .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
+      return Place.of(key, levels.requirements().replicas(key), levels.ring());
+    }, execution.request.anchor()));
+    return new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
+        new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas));
+  }
+
+  /** Reads a {@linkplain Round#isRemote remote} key for a round that waits for the answer. */
+  public void look(StoreStep.Look look, Consumer<StoreAnswer> answer, EventContext context) {
+    context.open(new ReplicaLook(look, look.outlineAboveBytes() == Outlines.WHOLE ? Outlines.PIECE_BYTES : 0, this,
+        later -> Optional.empty(), (seen, later) -> answer.accept(seen.isPresent() ? seen.get() : UNSEEN)));
+  }
+
+  private Optional<Round<?>> shortRound(EventContext context) {
+    boolean isOfReads = hasNewReads && window.holdsBack(waiting.size());
+    if (!wantsShortRound()) {
+      return Optional.empty();
+    }
+    if (isUnsorted) {
+      isUnsorted = false;
+      waiting = new ArrayDeque<>(
+          waiting.stream().sorted(Comparator.comparingLong(it -> it.request.sinceMillis())).toList());
+    }
+    hasNewReads = false;
+    var jobs = takeFree(isOfReads, context);
+    hasNews = isOfReads || !jobs.isEmpty();
+    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, Lane.SHORT);
+    roundBegunMillis = context.now().steadyMillis();
+    return Optional.ofNullable(round);
+  }
+
+  private List<Round.Job<Execution>> takeFree(boolean onlyReads, EventContext context) {
+    var jobs = new ArrayList<Round.Job<Execution>>();
+    var left = new ArrayDeque<Execution>();
+    var reserved = new LinkedHashSet<Key>();
+    var fetchedFor = new LinkedHashSet<Key>();
+    for (var execution : waiting) {
+      if (execution.stage == Execution.Stage.ANSWERED || execution.endsAtMillis() <= context.now().steadyMillis()) {
+        continue;
+      }
+      var keys = execution.keys;
+      if (longRequests.keepsFrom(execution, keys)) {
+        left.add(execution);
+      } else if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
+          || (onlyReads && !execution.request.onlyReads())
+          || !execution.hasFetched && hasAny(fetchedFor, keys)
+          || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
+        left.add(execution);
+        reserved.addAll(keys);
+      } else {
+        jobs.add(execution.job());
+        reserved.addAll(execution.runsAlone ? keys : List.of());
+        fetchedFor.addAll(execution.hasFetched ? keys : List.of());
+      }
+    }
+    waiting = left;
+    return jobs;
+  }
+
+  /** How long rounds have run so far. */
+  long ranMillis(EventContext context) {
+    return ranMillis + (round == null ? 0 : context.now().steadyMillis() - roundBegunMillis);
+  }
+
+  /** A plain write that is within its time outranks a batch that has not seen it, whatever the clocks say. */
+  private Round.Setting setting(EventContext context) {
+    var ring = context.ring();
+    var self = context.self();
+    var requirements = context.requirements();
+    var stale = retries.behind();
+    var now = context.now();
+    return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
+        context.config().timeoutMillis() + context.config().maxSkewMillis(),
+        key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now),
+        context.format());
+  }
+
+  private static boolean hasAny(Set<Key> set, List<Key> keys) {
+    for (int i = 0; i < keys.size() && !set.isEmpty(); i++) {
+      if (set.contains(keys.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void hold(List<KeyResult> keys) {
+    keys.forEach(key -> held.add(key.key()));
+  }
+
+  private void release(List<KeyResult> keys) {
+    for (var key : keys) {
+      held.remove(key.key());
+      if (round != null) {
+        releasedInRound.add(key.key());
+      }
+    }
+    hasNews = true;
+    longRequests.onKeysFreed();
+  }
+
+  // ---- After a round.
+
+  /** @param fault the exception that has ended the round, if any. Then nothing of it counts */
+  public void onRound(Round<?> begun, Optional<String> fault, EventContext context) {
+    @SuppressWarnings("unchecked")
+    var ended = (Round<Execution>) begun;
+    if (!ended.lane().isAside()) {
+      round = null;
+      ranMillis += context.now().steadyMillis() - roundBegunMillis;
+    }
+    if (fault.isPresent()) {
+      ended.all().forEach(
+          it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
+    } else {
+      repeat(ended.left());
+      var drafts = new ArrayList<Draft>();
+      ended.groups().forEach(group -> take(group, drafts, context));
+      drafts.forEach(draft -> send(draft, context));
+    }
+    if (round == null) {
+      releasedInRound.clear();
+    }
+  }
+
+  private void take(Round.Group<Execution> group, List<Draft> drafts, EventContext context) {
+    var executions = new ArrayList<Execution>(group.jobs().size());
+    boolean isStale = hasMoved(group.packed(), context);
+    for (var job : group.jobs()) {
+      var execution = job.id();
+      executions.add(execution);
+      execution.hasWritten |= job.hasWritten();
+      isStale |= !onRan(job, context);
+      execution.callsScripts |= job.callsScripts();
+      execution.keys = group.needs().isEmpty() && group.torn().isEmpty() && !group.overlong().contains(execution)
+          ? job.keys()
+          : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();
+    }
+    if (isStale) {
+      executions.forEach(it -> it.forgetFetched(context));
+      repeat(executions);
+    } else if (group.overlong().isEmpty()) {
+      goOn(group, executions, drafts, context);
+    } else {
+      moveAside(executions.removeLast(), context);
+      if (!executions.isEmpty()) {
+        goOn(group.withoutOverlong(), executions, drafts, context);
+      }
+    }
+  }
+
+  /** Whether the pieces name other replicas than the present ones. */
+  private static boolean hasMoved(Round.Packed packed, EventContext context) {
+    return !packed.places().isEmpty() && packed.places().stream()
+        .anyMatch(place -> !place.nodes().equals(context.ring().preferenceList(place.slot(), place.replicas())));
+  }
+
+  private void goOn(Round.Group<Execution> group, List<Execution> executions, List<Draft> drafts,
+      EventContext context) {
+    if (group.keys().isEmpty() && group.counts() && group.packed().pieces().isEmpty()) {
+      group.jobs().forEach(job -> job.id().answer(new Outcome.Executed(job.reply(), List.of(), true, 0), context));
+    } else if (refusesAny(group, context)) {
+      repeat(executions);
+    } else if (!group.torn().isEmpty()) {
+      onTorn(group, executions, context);
+    } else if (!group.needs().isEmpty()) {
+      fetch(group, executions, context);
+    } else if (gathersAny(executions, context)) {
+      repeat(executions.stream().filter(Execution::awaitsBatch).toList());
+    } else {
+      var draft = draft(group, context);
+      if (lacksTime(draft, context)) {
+        repeat(executions);
+      } else {
+        combine(draft, drafts);
+      }
+    }
+  }
+
+  /** The others have seen the writes of such a request, and run again without it. */
+  private static boolean gathersAny(List<Execution> executions, EventContext context) {
+    boolean any = false;
+    for (var execution : executions) {
+      any |= execution.gathers(context);
+    }
+    return any;
+  }
+
+  /** Returns whether the run is worth a vote. */
+  private boolean onRan(Round.Done<Execution> job, EventContext context) {
+    if (job.id().isAside) {
+      return longRequests.onRan(job.id(), job.keys(), context);
+    }
+    job.id().onRan(roundBegunMillis, context.now().steadyMillis());
+    return job.id().stage != Execution.Stage.ANSWERED && !hasAny(held, job.keys())
+        && !hasAny(releasedInRound, job.keys())
+        && !longRequests.keepsFrom(job.id(), job.keys());
+  }
+
+  /** What was fetched belongs to the executor's own thread. */
+  private void moveAside(Execution execution, EventContext context) {
+    if (execution.isAside) {
+      execution.onRanTooLong(context);
+    } else {
+      context.announce(execution.callsScripts ? Effect.Event.SCRIPT_ASIDE : Effect.Event.COMMAND_ASIDE);
+      execution.isAside = true;
+      execution.forgetFetched(context);
+      repeat(List.of(execution));
+    }
+  }
+
+  /** A short request may write much. Its client's node then sends it again, with the time for that. */
+  private static boolean lacksTime(Draft draft, EventContext context) {
+    long millis = ByteTime.millis(draft.bytes);
+    var execution = draft.jobs.getLast().id();
+    if (!draft.pieces.isEmpty() && execution.isOnTrial() && millis > execution.leftMillis(context) / 3) {
+      execution.onRanTooLong(context);
+      return true;
+    }
+    boolean lacks = millis > context.config().timeoutMillis() / 2
+        && millis > execution.leftMillis(context) - context.config().timeoutMillis() && execution.mayTakeLonger()
+        && draft.needsBatch();
+    if (lacks) {
+      execution.answer(new Outcome.LacksTime(draft.bytes), context);
+    }
+    return lacks;
+  }
+
+  private Draft draft(Round.Group<Execution> group, EventContext context) {
+    return new Draft(group, key -> context.place(key), context.self());
+  }
+
+  /** Refuses the requests with a key that cannot reach its levels. The others have seen their writes, and run again. */
+  private boolean refusesAny(Round.Group<Execution> group, EventContext context) {
+    boolean any = false;
+    for (var job : group.jobs()) {
+      Optional<Outcome.Refused> refusal = Optional.empty();
+      var levels = KeyLevels.of(job.id().request, context);
+      var written = levels.chosen().isMajority() || !job.hasWritten() || !group.counts()
+          ? Collections.<Key>emptySet()
+          : new LinkedHashSet<>(
+              group.keys().stream().filter(it -> !it.writes().isEmpty()).map(KeyResult::key).toList());
+      for (int i = 0; i < job.keys().size() && refusal.isEmpty(); i++) {
+        var key = job.keys().get(i);
+        refusal = levels.refusal(key, context.place(key), written.contains(key), context);
+      }
+      for (var place : group.packed().quorums()) {
+        refusal = refusal
+            .or(() -> LevelCheck.unreachable(place, job.id().packedLevel, job.id().request.onlyReads(), context));
+      }
+      refusal.ifPresent(refused -> job.id().refuse(refused, context));
+      any |= refusal.isPresent();
+    }
+    return any;
+  }
+
+  /** If a key keeps changing while it is read, a check finds the executor that writes it. */
+  private void onTorn(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
+    group.torn().forEach(cache::drop);
+    executions.stream().filter(it -> it.isAside).forEach(it -> it.onOvertaken(group.torn(), context));
+    executions.forEach(it -> it.forgetFetched(context));
+    if (executions.getFirst().differences++ == 0 || group.keys().isEmpty()) {
+      repeat(executions);
+    } else {
+      var draft = draft(group, context);
+      context.open(new CheckCoordination(draft, true, this, draft.leftMillis(context)));
+    }
+  }
+
+  private void fetch(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
+    var fetched = executions.getFirst().fetched;
+    boolean isAside = executions.getFirst().isAside;
+    var keys = isAside ? List.<KeyResult>of() : group.keys();
+    hold(keys);
+    executions.subList(1, executions.size()).forEach(context.values()::release);
+    long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
+    context.open(new FetchCoordination(group.needs(), executions.getFirst(),
+        (isAside && executions.getFirst().callsScripts ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
+        left, (failure, later) -> {
+          release(keys);
+          for (var execution : executions) {
+            execution.fetched = fetched;
+            execution.hasFetched = true;
+            execution.sharesFetched |= executions.size() > 1;
+          }
+          if (failure.isEmpty()) {
+            repeat(executions);
+          } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
+            onTooLarge(executions, failure.get(), later);
+          } else {
+            executions.forEach(it -> retries.pause(it, failure.get(), later));
+          }
+        }));
+  }
+
+  /** The limit holds for one request. So the requests of a group try alone first. A listing of keys is always kept. */
+  private void onTooLarge(List<Execution> group, Outcome.Refused refusal, EventContext context) {
+    var first = group.getFirst();
+    if (first.awaitsReplicas) {
+      first.refuse(refusal, context);
+    } else if (!first.sharesFetched || first.runsAlone) {
+      first.awaitsReplicas = true;
+      first.isAside = true;
+    }
+    for (var execution : group) {
+      execution.forgetFetched(context);
+      execution.runsAlone = true;
+    }
+    repeat(group);
+  }
+
+  private static void combine(Draft draft, List<Draft> drafts) {
+    for (var other : draft.isShared ? drafts : List.<Draft>of()) {
+      if (other.bytes + draft.bytes < MOST_COMBINED_BYTES && other.isShared
+          && other.needsBatch() == draft.needsBatch() && other.replicas.size() == draft.replicas.size()
+          && other.replicas.containsAll(draft.replicas)) {
+        other.add(draft);
+        return;
+      }
+    }
+    drafts.add(draft);
+  }
+
+  private void send(Draft draft, EventContext context) {
+    for (var job : draft.jobs) {
+      job.id().forgetFetched(context);
+      job.id().stage = job.id().keepsReply(job) ? Execution.Stage.IN_BATCH : job.id().stage;
+    }
+    draft.chargedBytes = draft.isAside()
+        ? 0
+        : draft.bytes + draft.keys.stream().mapToLong(KeyResult::copiedBytes).sum();
+    heldBytes += draft.chargedBytes;
+    if (!draft.needsBatch()) {
+      context.open(new CheckCoordination(draft, false, this, draft.leftMillis(context)));
+      return;
+    }
+    if (!draft.isAside()) {
+      hold(draft.keys);
+      window.onOpened(draft.replicas, context);
+    }
+    for (int i = 1; i < draft.jobs.size(); i++) {
+      context.announce(Effect.Event.STRONG_JOINED);
+    }
+    var header = headers.of(draft, nextId(), fenceMillis, voters.of(draft, context), context);
+    if (draft.pieces.isEmpty()) {
+      commit(draft, header, Collections.emptyMap(), context);
+    } else {
+      context.open(new StagingCoordination(draft, header, draft.leftMillis(context),
+          (refusals, later) -> commit(draft, header, refusals, later)));
+    }
+  }
+
+  private void commit(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, EventContext context) {
+    // A batch that ended with its requests would lock its keys until a recovery.
+    long leastMillis = Math.min(header.patienceMillis(), context.config().timeoutMillis());
+    context
+        .open(new CommitCoordination(draft, header, refusals, this, Math.max(leastMillis, draft.leftMillis(context))));
+  }
+
+  // ---- After the votes.
+
+  void onCommitted(Draft draft, Votes votes, EventContext context) {
+    end(draft);
+
+    window.onCommitted(draft.jobs.size() + waiting.size());
+    cache.onCommitted(draft.keys);
+    learnFence(votes, false, context);
+    retries.onPassed(votes, context);
+    draft.answer(votes, context);
+  }
+
+  /** A batch may have written to the keys since they were read. So a check leaves the cache alone then. */
+  void onChecked(Draft draft, Votes votes, EventContext context) {
+    context.announce(Effect.Event.STRONG_READ_AT_ONCE);
+    discharge(draft);
+    learnFence(votes, false, context);
+    retries.onPassed(votes, context);
+    draft.answer(votes, context);
+  }
+
+  void onAborted(Draft draft, Votes votes, EventContext context) {
+    end(draft);
+    onFailed(draft, votes, context);
+  }
+
+  /** A recovery decides the batch. It may commit it, so the copies of its keys may be stale. */
+  void onUndecided(Draft draft, Votes votes, EventContext context) {
+    draft.jobs.forEach(job -> job.id().mayBeApplied |= job.id().stage == Execution.Stage.IN_BATCH);
+    draft.keys.forEach(key -> cache.drop(key.key()));
+    onAborted(draft, votes, context);
+  }
+
+  private void discharge(Draft draft) {
+    heldBytes -= draft.chargedBytes;
+    draft.chargedBytes = 0;
+  }
+
+  private void end(Draft draft) {
+    discharge(draft);
+    if (!draft.isAside()) {
+      release(draft.keys);
+      window.onEnded();
+    }
+  }
+
+  /**
+   * The other replicas would refuse the stamp above a fence that a wrong clock has set.
+   *
+   * @param mayBeTooFar whether the stamp may have been refused already, for a fence that only a minority has
+   */
+  private void learnFence(Votes votes, boolean mayBeTooFar, EventContext context) {
+    long furthestMillis = context.now().wallMillis() + (mayBeTooFar ? 1 : 2) * context.config().maxSkewMillis();
+    fenceMillis = Math.max(fenceMillis > furthestMillis ? 0 : fenceMillis,
+        votes.fenceMillis > furthestMillis ? 0 : votes.fenceMillis);
+  }
+
+  /** Nothing of the draft was applied by this attempt. */
+  void onFailed(Draft draft, Votes votes, EventContext context) {
+    context.announce(Effect.Event.STRONG_AGAIN);
+    discharge(draft);
+    learnFence(votes, votes.wereLate(), context);
+    if (absence.isWorthIt() && !votes.differing.isEmpty()) {
+      absence.onWrong();
+    }
+    retries.onFailed(draft, votes, context);
+  }
+}

@@ -1,0 +1,48 @@
+package dev.torc.cluster.commit.executor;
+
+import static dev.torc.cluster.batch.BatchHeader.LEAST_PATIENCE_MILLIS;
+
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.ByteTime;
+import java.util.List;
+
+/**
+ * Gives the batches of an executor their headers. A recovery aborts a batch that has not reached all replicas. So its
+ * locks may last for two round trips to the farthest voter, and large, slow and repeated batches get more time.
+ */
+final class Headers {
+  private long voteMillis;
+
+  /** @param fenceMillis the greatest fence that the executor knows */
+  BatchHeader of(Draft draft, long id, long fenceMillis, List<NodeId> voters, EventContext context) {
+    long deadline = Long.MAX_VALUE;
+    long keep = 0;
+    for (var job : draft.jobs) {
+      deadline = Math.min(deadline, job.id().request.deadlineMillis());
+      keep = Math.max(keep, job.id().request.deadlineMillis());
+    }
+    long networkMillis = 2 * context.estimates().farthestMillis(voters);
+    long patience = Math.max(LEAST_PATIENCE_MILLIS + networkMillis, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4;
+    if (!draft.pieces.isEmpty()) {
+      // A request with little time must outlast a silent voter.
+      patience = Math.clamp(draft.leftMillis(context) / 6, LEAST_PATIENCE_MILLIS, StagingCoordination.SILENT_MILLIS)
+          + networkMillis;
+    }
+    patience <<= Math.clamp(draft.failures() - Executor.QUICK_FAILURES, 0, 2);
+    return new BatchHeader(id, context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1), deadline,
+        keep, patience, draft.places, voters);
+  }
+
+  /** How long the slowest commits have taken recently, with their round trips. */
+  long voteMillis() {
+    return voteMillis;
+  }
+
+  /** A batch was committed within this time. */
+  void onVoted(long millis, long bytes) {
+    long usual = Math.min(millis - ByteTime.millis(bytes) / 4, 2 * voteMillis + LEAST_PATIENCE_MILLIS / 3);
+    voteMillis = Math.max(usual, voteMillis - voteMillis / 8 - 1);
+  }
+}

@@ -1,0 +1,157 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+
+/**
+ * Has the replicas of some keys refuse the writes of other executors, and renews that until it is released. Of two
+ * claims, the earlier one counts. The claim is <em>granted</em> when no earlier claim and no undecided write is in the
+ * way at a majority, and at the own replica.
+ *
+ * <p>
+ * Safety does not depend on a claim, because the votes check all that was read. So a silent replica counts as agreeing.
+ */
+public final class KeyClaim extends Coordination {
+  private static final long RENEW_MILLIS = 500;
+  /** If this node dies, an ordered request of another one outlasts its claims. */
+  private static final long CLAIM_MILLIS = 3_000;
+  /** How soon it asks again while a write is undecided, and while long work is in the way. */
+  private static final long LOCK_PAUSE_MILLIS = 5;
+  static final long LONG_PAUSE_MILLIS = 100;
+
+  public enum State {
+    PENDING,
+    BEHIND_LONG_WORK,
+    GRANTED
+  }
+
+  private final BatchStep.Claim claim;
+  private final Executor own;
+  private final BiConsumer<State, EventContext> onDecided;
+  private State state = State.PENDING;
+
+  // Of the last question.
+  private List<Place> places = List.of();
+  private final List<NodeId> awaited = new ArrayList<>();
+  private final List<NodeId> objecting = new ArrayList<>(0);
+  private boolean hasMetLongWork;
+  private long nextMillis;
+
+  /**
+   * @param id a later claim with this id replaces this one
+   * @param executor its batches pass
+   * @param onDecided gets {@code BEHIND_LONG_WORK} after each such answer, and {@code GRANTED} once
+   */
+  public KeyClaim(long id, long sinceMillis, int executor, List<Key> keys, long timeoutMillis, Executor own,
+      BiConsumer<State, EventContext> onDecided) {
+    super(new ReplyTarget.None(), timeoutMillis);
+    this.claim = new BatchStep.Claim(id, sinceMillis, executor, keys, CLAIM_MILLIS);
+    this.own = own;
+    this.onDecided = onDecided;
+  }
+
+  State state() {
+    return state;
+  }
+
+  @Override
+  public void start(EventContext context) {
+    context.dropCalls(this);
+    places = claim.keys().stream().map(key -> context.place(key)).toList();
+    objecting.clear();
+    hasMetLongWork = false;
+    awaited.clear();
+    BatchHeader.replicas(places).stream().filter(context::isLive).forEach(awaited::add);
+    awaited.forEach(replica -> context.ask(this, replica, new BatchStep.LongClaim(claim)));
+    wakeAfter(Math.min(RENEW_MILLIS, hedgeMillis(awaited, 0, context)), context);
+  }
+
+  private void renew(EventContext context) {
+    own.tellReplicas(claim.keys(), new BatchStep.LongClaim(claim), context);
+    wakeAfter(RENEW_MILLIS, context);
+  }
+
+  private void wakeAfter(long millis, EventContext context) {
+    nextMillis = context.now().steadyMillis() + millis;
+    context.wakeAfter(this, millis);
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    awaited.remove(replica);
+    if (answer instanceof BatchAnswer.Conflicting it) {
+      objecting.add(replica);
+      hasMetLongWork |= it.conflicts().stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG);
+    }
+    if (objecting.contains(context.self()) || !hasMajorities(node -> !objecting.contains(node))) {
+      onObjected(context);
+    } else if (!awaited.contains(context.self())
+        && hasMajorities(node -> !objecting.contains(node) && !awaited.contains(node))) {
+      onGranted(context);
+    }
+  }
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    onAnswer(replica, new StoreAnswer.Confirmed(true), context);
+  }
+
+  private boolean hasMajorities(Predicate<NodeId> among) {
+    return places.stream().allMatch(place -> place.hasMajority(among));
+  }
+
+  private void onObjected(EventContext context) {
+    context.dropCalls(this);
+    state = hasMetLongWork ? State.BEHIND_LONG_WORK : State.PENDING;
+    wakeAfter(hasMetLongWork ? LONG_PAUSE_MILLIS : LOCK_PAUSE_MILLIS, context);
+    if (hasMetLongWork) {
+      onDecided.accept(state, context);
+    }
+  }
+
+  private void onGranted(EventContext context) {
+    context.dropCalls(this);
+    state = State.GRANTED;
+    wakeAfter(RENEW_MILLIS, context);
+    onDecided.accept(state, context);
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    if (context.now().steadyMillis() < nextMillis) {
+      return;
+    }
+    if (state == State.GRANTED) {
+      renew(context);
+    } else if (objecting.isEmpty()) {
+      onGranted(context);
+    } else {
+      start(context);
+    }
+  }
+
+  /** Also after its end: the replicas keep a claim for some seconds without a renewal. */
+  public void release(EventContext context) {
+    context.end(this);
+    own.tellReplicas(claim.keys(), new BatchStep.LongClaim(
+        new BatchStep.Claim(claim.request(), claim.deadlineMillis(), claim.executor(), List.of(), 0)), context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    context.end(this);
+  }
+}

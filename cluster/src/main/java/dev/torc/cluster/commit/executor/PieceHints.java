@@ -1,0 +1,66 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.Piece;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.wire.BatchCodec;
+import java.util.Iterator;
+import java.util.List;
+
+/** Stores the pieces of a committed batch as hints for a replica that lacks them, one piece after the other. */
+final class PieceHints extends Coordination {
+  private final NodeId owner;
+  private final Iterator<Piece> pieces;
+
+  PieceHints(NodeId owner, List<Piece> pieces, long timeoutMillis) {
+    super(new ReplyTarget.None(), timeoutMillis);
+    this.owner = owner;
+    this.pieces = pieces.stream().filter(Piece::writes).toList().iterator();
+  }
+
+  @Override
+  public void start(EventContext context) {
+    if (!pieces.hasNext()) {
+      context.end(this);
+      return;
+    }
+    for (var part : BatchCodec.readPiece(pieces.next().parts())) {
+      if (part.isWritten()) {
+        OutcomeDelivery.keeperOf(part.key(), owner, context)
+            .ifPresent(keeper -> context.ask(this, keeper, new HintStep.Keep(owner, part.key(), part.writes())));
+      }
+    }
+    if (openCalls() == 0) {
+      context.wakeAfter(this, 1);
+    }
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    start(context);
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    if (openCalls() == 0) {
+      start(context);
+    }
+  }
+
+  /** Anti-entropy repairs what has no hint. */
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    if (openCalls() == 0) {
+      start(context);
+    }
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    context.end(this);
+  }
+}

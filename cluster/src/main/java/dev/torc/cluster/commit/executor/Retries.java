@@ -1,0 +1,234 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.commit.execution.CopyCache;
+import dev.torc.cluster.commit.execution.KeyResult;
+import dev.torc.cluster.commit.level.LevelCheck;
+import dev.torc.cluster.commit.level.RepairCoordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * What follows when votes have refused a draft. Each request is answered, goes to another executor, waits, or runs
+ * again at once. Replicas that differ are repaired.
+ */
+final class Retries {
+
+  private static final int MOST_REPAIRS = 256;
+
+  private final Executor executor;
+  private final CopyCache cache;
+  private final RandomGenerator random;
+
+  /** The keys whose replicas are being repaired. */
+  private final Map<Key, Repair> repairs = new LinkedHashMap<>();
+  private StaleCopies behind = StaleCopies.NONE;
+
+  private record Repair(long begunMillis, List<NodeId> replicas, Set<Execution> waiting) {}
+
+  Retries(Executor executor, CopyCache cache, RandomGenerator random) {
+    this.executor = executor;
+    this.cache = cache;
+    this.random = random;
+  }
+
+  StaleCopies behind() {
+    return behind;
+  }
+
+  void onDiskFailed(Moment now) {
+    behind = behind.afterFailedWrite(now);
+  }
+
+  /** A majority has agreed. An unfit replica that differs is left to its hints, because a repair loads the others. */
+  void onPassed(Votes votes, EventContext context) {
+    if (!votes.differing.isEmpty() && votes.differing.stream().anyMatch(node -> context.fitness(node).keepsUp())) {
+      repair(votes, false, context);
+    }
+  }
+
+  private void repair(Votes votes, boolean withUnfit, EventContext context) {
+    for (var conflict : votes.conflicts) {
+      if (conflict.differs() && !repairs.containsKey(conflict.key()) && repairs.size() < MOST_REPAIRS) {
+        var replicas = RepairCoordination.participants(context.place(conflict.key()), withUnfit, context);
+        repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), replicas, new LinkedHashSet<>()));
+        context.open(new RepairCoordination(conflict.key(), replicas, context.config().maxTimeoutMillis(),
+            (equal, later) -> onRepaired(conflict.key())));
+      }
+    }
+  }
+
+  /** Nothing of the draft was applied by this attempt. */
+  void onFailed(Draft draft, Votes votes, EventContext context) {
+    repair(votes, draft.failures() >= Executor.QUICK_FAILURES, context);
+    if (!votes.conflicts.isEmpty()) {
+      // A vote names only some of the keys.
+      draft.keys.stream().filter(KeyResult::isRemote).forEach(key -> cache.drop(key.key()));
+    }
+    var differing = votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).toList();
+    if (!differing.isEmpty()) {
+      behind = behind.afterDifference(votes.differing.contains(context.self()) ? List.of() : differing);
+    }
+    if (!votes.conflicts.isEmpty() && draft.needsBatch()
+        && draft.jobs.stream().anyMatch(job -> leavesNearby(job.id(), votes.conflicts))) {
+      executor.routes().onNearbyConflict(context.now());
+    }
+    var atOnce = new ArrayList<Execution>();
+    for (var job : draft.jobs) {
+      var execution = job.id();
+      if (execution.stage != Execution.Stage.ANSWERED) {
+        execution.stage = Execution.Stage.UNDER_WAY;
+        execution.failures++;
+        execution.lackedVotes |= votes.conflicts.isEmpty() && votes.done.isEmpty();
+        if (!answers(execution, draft, votes, context) && !waits(execution, job.keys(), votes, context)) {
+          atOnce.add(execution);
+        }
+      }
+    }
+    executor.repeat(atOnce);
+  }
+
+  private boolean answers(Execution execution, Draft draft, Votes votes, EventContext context) {
+    long id = execution.request.id();
+    var holders = votes.done.keySet().stream().filter(node -> votes.done.get(node).replyOf(id).isPresent()).toList();
+    if (!holders.isEmpty()) {
+      var done = votes.done.get(holders.getFirst());
+      var level = execution.strictestLevel();
+      if (level.isMajority() || (done.places().isEmpty() ? draft.places : done.places()).stream()
+          .allMatch(place -> LevelCheck.isReached(level, place, holders::contains, context.ring()))) {
+        answerAgain(execution, done.replyOf(id).orElseThrow(), context);
+      } else {
+        execution.onApplied();
+      }
+    } else if (votes.lacksDisks() && execution.runsAlone && draft.jobs.size() == 1) {
+      execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
+    } else {
+      execution.runsAlone |= votes.lacksDisks();
+    }
+    return execution.stage == Execution.Stage.ANSWERED;
+  }
+
+  private void answerAgain(Execution execution, KeptReply kept, EventContext context) {
+    int majority = Level.QUORUM.required(context.place(execution.request.key()).nodes().owners());
+    execution.answer(kept.reply().<Outcome>map(reply -> new Outcome.Executed(reply, List.of(), false, majority))
+        .orElse(Outcome.Uncertain.REPLY_LOST), context);
+  }
+
+  /** Whether the request goes to another executor, or waits here before it runs again. */
+  private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
+    var own = votes.conflicts.stream().filter(conflict -> execution.isAside || keys.contains(conflict.key())).toList();
+    execution.lostForOthers = own.isEmpty() && !votes.conflicts.isEmpty() && votes.failure.isEmpty();
+    if (own.stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG)) {
+      if (execution.isAside) {
+        execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
+      }
+      execution.pause(random.nextLong(), context);
+      execution.onLongWait(context);
+      return true;
+    }
+    int anchor = execution.request.anchor();
+    int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
+    // A long read claims its keys from now on. Another executor would begin without a claim again.
+    boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads());
+    if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !stays) {
+      execution.answer(
+          new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
+          context);
+      return true;
+    }
+    if (!own.isEmpty()) {
+      executor.routes().onConflict(context.now());
+      if (execution.handsOver(context)) {
+        return true;
+      }
+    }
+    execution.trouble = trouble(execution, own.isEmpty() && votes.failure.isEmpty() ? votes.conflicts : own, votes);
+    execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
+    var repair = own.stream().map(it -> repairs.get(it.key())).filter(Objects::nonNull).findFirst();
+    if (repair.isPresent()) {
+      await(repair.get(), execution, context);
+    } else if (execution.failures > Executor.QUICK_FAILURES) {
+      execution.pause(random.nextLong(), context);
+    }
+    return execution.stage == Execution.Stage.PAUSED;
+  }
+
+  /**
+   * At a local level, merged writes change keys, and no anchor helps against them. It may be in another data centre. So
+   * such a request stays until it meets a lock.
+   */
+  private static boolean leavesNearby(Execution execution, List<Conflict> conflicts) {
+    var request = execution.request;
+    return request.sending() == Request.Sending.NEARBY
+        && !(request.levels().write().filter(Level::isLocal).isPresent()
+            && conflicts.stream().allMatch(Conflict::differs));
+  }
+
+  /**
+   * Two other replicas may be equal already, so the first attempts do not wait for the end of the repair. A long repair
+   * is of a large collection. Further attempts would only slow it down, and the request gets the time for it.
+   */
+  private static void await(Repair repair, Execution execution, EventContext context) {
+    long tookMillis = context.now().steadyMillis() - repair.begunMillis;
+    execution.differences++;
+    execution.stage = Execution.Stage.PAUSED;
+    execution.awaitsRepair = execution.failures > Executor.QUICK_FAILURES
+        && tookMillis > context.config().timeoutMillis() / 4;
+    repair.waiting.add(execution);
+    if (!execution.awaitsRepair || !execution.mayTakeLonger()) {
+      context.wakeAfter(execution, execution.failures == 1 ? 0 : execution.hedgeMillis(repair.replicas, 0, context));
+    }
+  }
+
+  private static Outcome.Refused trouble(Execution execution, List<Conflict> conflicts, Votes votes) {
+    if (conflicts.isEmpty()) {
+      return new Outcome.Refused(execution.request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
+          "no majority has voted for the command ("
+              + votes.failure.map(StoreAnswer.Failed::reason).orElse("a replica did not answer in time") + ")");
+    }
+    String why;
+    if (!conflicts.stream().allMatch(Conflict::differs)) {
+      why = "an undecided batch locked its keys";
+    } else {
+      why = votes.holders() > 0
+          ? "the replicas of its keys differ and were not repaired"
+          : "other commands changed its keys";
+    }
+    return new Outcome.Refused(Outcome.Reason.CONTENTION, "no batch was committed, because " + why);
+  }
+
+  /** A fetch for the request has failed. */
+  void pause(Execution execution, Outcome.Refused trouble, EventContext context) {
+    if (execution.stage != Execution.Stage.ANSWERED) {
+      execution.failures++;
+      execution.trouble = trouble;
+      execution.forgetFetched(context);
+      execution.pause(random.nextLong(), context);
+    }
+  }
+
+  private void onRepaired(Key key) {
+    if (behind.keys().contains(key)) {
+      behind = behind.afterRepair(key);
+      cache.drop(key);
+    }
+    var waiting = repairs.remove(key).waiting;
+    waiting.forEach(execution -> execution.awaitsRepair = false);
+    executor.repeat(waiting.stream().filter(it -> it.stage == Execution.Stage.PAUSED).toList());
+  }
+}

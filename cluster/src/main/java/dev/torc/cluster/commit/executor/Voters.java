@@ -1,0 +1,101 @@
+package dev.torc.cluster.commit.executor;
+
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.link.Remoteness;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Which replicas vote on the batches of an executor, and which votes are worth waiting for.
+ *
+ * <p>
+ * Each ledger keeps a batch until all its voters have sent a watermark. So a replica is left out if it cannot store, or
+ * if another ledger lacks its watermark. It gets hints, like one that is down. It still votes if a majority needs it.
+ */
+final class Voters {
+
+  /** The slow path takes about this long without a distance, so the last vote is awaited no longer. */
+  static final long LAST_VOTE_MILLIS = 10;
+
+  /** The voters whose watermarks a ledger has lacked at its last vote, by the node of that ledger. */
+  private final Map<NodeId, List<NodeId>> unsettled = new TreeMap<>();
+
+  /** When the writes of a batch were last sent to a voter after their outcome. */
+  private final Map<NodeId, Long> lackedWritesMillis = new TreeMap<>();
+  private long syncMicros;
+
+  List<NodeId> of(Draft draft, EventContext context) {
+    var voters = new ArrayList<>(draft.replicas);
+    voters.removeIf(node -> !context.isLive(node));
+    unsettled.keySet().removeIf(node -> !context.isLive(node));
+    lackedWritesMillis.keySet().removeIf(node -> !context.isLive(node));
+    for (var node : draft.replicas) {
+      if ((!stores(node, draft, context) || isUnsettled(node, voters, draft)) && !draft.needsEveryVote()
+          && draft
+              .hasMajorities(other -> !other.equals(node) && voters.contains(other) && stores(other, draft, context))) {
+        voters.remove(node);
+      }
+    }
+    return voters;
+  }
+
+  private static boolean stores(NodeId node, Draft draft, EventContext context) {
+    var fitness = context.fitness(node);
+    return fitness.isFitTo(Fitness.Duty.STORE)
+        || (!fitness.has(Fitness.Trouble.DISK_FAILING) && draft.partsOf(node).stream().noneMatch(KeyPart::addsValues));
+  }
+
+  /**
+   * A ledger that lacks the watermarks of a majority is the one that is cut off. It may also hold locks that it cannot
+   * recover, so a batch that keeps failing does not depend on any such report.
+   */
+  private boolean isUnsettled(NodeId node, List<NodeId> voters, Draft draft) {
+    return !unsettled.isEmpty() && draft.failures() <= Executor.QUICK_FAILURES
+        && voters.stream().map(voter -> unsettled.getOrDefault(voter, List.of()))
+            .anyMatch(lacked -> lacked.contains(node) && !draft.hasMajorities(lacked::contains));
+  }
+
+  void onYes(NodeId voter, BatchAnswer.Yes yes) {
+    unsettled.compute(voter, (same, before) -> yes.unsettled().isEmpty() ? null : yes.unsettled());
+  }
+
+  /** The estimate rises slowly, so that cold code and single stalls do not count. */
+  void onOwnVote(long millis) {
+    syncMicros = Math.min(1_000 * millis, syncMicros + (1_000 * millis - syncMicros) / 8);
+  }
+
+  /** How long the executor's own ledger takes for a vote. */
+  long syncMicros() {
+    return syncMicros;
+  }
+
+  void onLackedWrites(NodeId voter, Moment now) {
+    lackedWritesMillis.put(voter, now.steadyMillis());
+  }
+
+  /**
+   * Whether the voter has got writes after their outcome since this time. The next batch of their keys may have passed
+   * them, and is refused too. So the writes come with the outcomes for a while, which ends that series.
+   */
+  boolean hasLackedWrites(NodeId voter, long sinceMillis) {
+    return lackedWritesMillis.getOrDefault(voter, Long.MIN_VALUE) >= sinceMillis;
+  }
+
+  /** The greatest distance of these nodes; 0 if a busy machine alone may explain it. */
+  static long farMillis(List<NodeId> nodes, EventContext context) {
+    long millis = context.estimates().farthestMillis(nodes);
+    return 1_000 * millis > Remoteness.FIRST_STEP_MICROS ? millis : 0;
+  }
+
+  /** Whether the node's votes are in time, and it was not silent before it was asked {@code agoMillis} ago. */
+  static boolean isPrompt(NodeId node, long agoMillis, EventContext context) {
+    return !context.estimates().votesLate(node) && context.silentMillis(node) <= agoMillis + LAST_VOTE_MILLIS;
+  }
+}

@@ -1,0 +1,43 @@
+package dev.torc.cluster.commit.route;
+
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.StoreAnswer;
+
+/** Passes a request to the executor of its anchor, which belongs to another event loop of this node. */
+public final class RelayCoordination extends Coordination {
+  private final Request.Execute request;
+
+  public RelayCoordination(Request.Execute request, ReplyTarget target) {
+    super(target, 2 * request.leftMillis());
+    this.request = request;
+  }
+
+  @Override
+  public void start(EventContext context) {
+    context.forward(this, context.self(), request);
+  }
+
+  @Override
+  public void onForwarded(Outcome outcome, EventContext context) {
+    context.end(this);
+    context.reply(this, outcome);
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    onTimeout(context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    onForwarded(new Outcome.Uncertain("the executor gave no answer, the command may be applied"), context);
+  }
+}

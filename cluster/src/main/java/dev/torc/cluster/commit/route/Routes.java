@@ -1,0 +1,307 @@
+package dev.torc.cluster.commit.route;
+
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.Remoteness;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.SplitMix64;
+import dev.torc.cluster.time.Moment;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/**
+ * Where ordered requests run. None of it matters for safety.
+ *
+ * <p>
+ * A request runs at the nearest fit replica, which is mostly its own node. If its keys have met a conflict, they have a
+ * note, and it goes to the executor of their anchor. All requests do so for a time if the batches of this event loop
+ * queue or often meet conflicts, because one executor then makes larger batches.
+ */
+public final class Routes {
+  public static final Outcome DECLINED = new Outcome.Refused(Outcome.Reason.BUSY,
+      "the executor is unfit, and another replica is not" + Refusals.NOTHING_APPLIED);
+
+  /** Requests are passed on for this time after a conflict, and after each one that another node has then executed. */
+  private static final long RIVALRY_MILLIS = 1_000;
+
+  private static final int MOST_NOTES = 16_384;
+  private static final long NOTE_MILLIS = 60_000;
+
+  /** What a request adds to the pressure if it must queue, and what an aborted batch adds. Others take 1 away. */
+  private static final int QUEUED_PRESSURE = 2;
+  private static final int CONFLICT_PRESSURE = 4;
+  /** From this pressure on, all requests go to their anchors. It may reach twice as much. */
+  private static final int HIGH_PRESSURE = 16;
+
+  private record Note(int anchor, long untilMillis) {}
+
+  private final SequencedMap<Key, Note> notes = new LinkedHashMap<>();
+
+  private final long[] arrived = new long[Fitness.ALL_QUARTERS];
+  private int pressure;
+  private long anchorsUntilMillis = Long.MIN_VALUE;
+  private long rivalUntilMillis = Long.MIN_VALUE;
+
+  /**
+   * The owners of a slot, in the order in which they execute its requests. The order depends only on the set of these
+   * nodes (rendezvous hashing). So all slots with the same owners have one executor, and their requests share batches.
+   */
+  public static List<NodeId> executors(PreferenceList replicas) {
+    var owners = new NodeId[replicas.owners()];
+    long ofSet = 0;
+    for (int i = 0; i < owners.length; i++) {
+      ofSet += SplitMix64.mix(replicas.nodes().get(i).value());
+    }
+    for (int i = 0; i < owners.length; i++) {
+      var owner = replicas.nodes().get(i);
+      int place = i;
+      for (; place > 0 && weight(ofSet, owners[place - 1]) > weight(ofSet, owner); place--) {
+        owners[place] = owners[place - 1];
+      }
+      owners[place] = owner;
+    }
+    return Arrays.asList(owners);
+  }
+
+  private static long weight(long ofSet, NodeId owner) {
+    return SplitMix64.mix(ofSet ^ owner.value());
+  }
+
+  /**
+   * The first of the fittest owners of the anchor that answer. Any node can execute, so this one is the last choice.
+   */
+  public NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
+    boolean lags = lags(anchor, context);
+    return first(anchor,
+        node -> !passedOver.contains(node) && (lags ? isHeard(node, context) : isTrusted(node, context)), context);
+  }
+
+  /**
+   * Whether a majority of the owners is much farther from this node than its remoteness says, and no peer is near. Then
+   * its own link has become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
+   */
+  public static boolean lags(int anchor, EventContext context) {
+    long maxMillis = ExecutorWatch.SILENT_MILLIS / 2
+        + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
+    var replicas = context.ring().preferenceList(anchor);
+    int late = 0;
+    for (int i = 0; i < replicas.owners(); i++) {
+      var node = replicas.nodes().get(i);
+      late += !node.equals(context.self()) && context.isLive(node)
+          && context.estimates().latestMillis(node, context.now()) >= maxMillis ? 1 : 0;
+    }
+    return 2 * late > replicas.owners() && context.ring().members().stream().map(RingMember::id)
+        .noneMatch(node -> !node.equals(context.self()) && context.isLive(node)
+            && context.estimates().latestMillis(node, context.now()) < maxMillis);
+  }
+
+  /** A node that lags gives its peers a quarter of a timeout. */
+  static boolean isHeard(NodeId node, EventContext context) {
+    return !node.equals(context.self()) && context.isLive(node)
+        && context.silentMillis(node) < context.config().timeoutMillis() / 4;
+  }
+
+  /** The nearest of the fittest owners. Among equally near ones it is this node, or else the first executor. */
+  public static NodeId nearest(PreferenceList replicas, int anchor, EventContext context) {
+    var self = context.self();
+    if (replicas.isOwner(self) && context.fitness(self).executes(anchor)) {
+      return self;
+    }
+    NodeId best = null;
+    for (var node : executors(replicas)) {
+      if (isTrusted(node, context) && (best == null || isBetter(node, best, anchor, context))) {
+        best = node;
+      }
+    }
+    return best == null ? self : best;
+  }
+
+  private static boolean isBetter(NodeId node, NodeId other, int anchor, EventContext context) {
+    var fitness = context.fitness(node);
+    var others = context.fitness(other);
+
+    if (fitness.unfitness() != others.unfitness()) {
+      return fitness.unfitness() < others.unfitness();
+    }
+    boolean isNearer = ReplicaOrder.isNearer(node, other, context);
+    if (isNearer || ReplicaOrder.isNearer(other, node, context)) {
+      return isNearer;
+    }
+    return fitness.executes(anchor) == others.executes(anchor) ? node.equals(context.self()) : fitness.executes(anchor);
+  }
+
+  /**
+   * Remoteness is one figure for all slots of a node. So an owner whose data centre has a majority of this anchor comes
+   * first. Nodes of format 4 choose by neither.
+   */
+  private static int reluctance(NodeId node, int anchor, EventContext context) {
+    var fitness = context.fitness(node);
+    var ring = context.ring();
+    if (context.format() <= Format.FOURTH) {
+      return fitness.withRemoteness(0).reluctance(anchor);
+    }
+    if (!ring.hasDataCenters()) {
+      return fitness.reluctance(anchor);
+    }
+    var owners = ring.preferenceList(anchor).owned();
+    int local = owners.filtered(owner -> ring.dataCenter(owner).equals(ring.dataCenter(node))).size();
+    int more = 2 * local > owners.size() ? 0 : Remoteness.MAX_STEP + 1;
+    return fitness.withRemoteness(fitness.remoteness() + more).reluctance(anchor);
+  }
+
+  private static NodeId first(int anchor, Predicate<NodeId> among, EventContext context) {
+    var best = context.self();
+    int least = Integer.MAX_VALUE;
+    for (var node : executors(context.ring().preferenceList(anchor))) {
+      int reluctance = reluctance(node, anchor, context);
+      if (reluctance < least && among.test(node)) {
+        best = node;
+        least = reluctance;
+      }
+    }
+    return best;
+  }
+
+  /**
+   * The node that gets a request which has arrived here; this one if it runs here. A node that only stands in for
+   * another executor, and whose batches meet conflicts, passes its requests on. If the first executor is silent towards
+   * this node, they go through a third one, which may reach it.
+   */
+  public NodeId handOver(Request.Execute request, EventContext context) {
+    var self = context.self();
+    if (request.passing() == Request.Passing.ALLOWED && context.now().steadyMillis() < rivalUntilMillis
+        && lags(request.anchor(), context)) {
+      return first(request.anchor(), node -> isHeard(node, context), context);
+    }
+    Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context);
+    return switch (request.passing()) {
+      case NEVER -> self;
+      case ALLOWED -> context.now().steadyMillis() < rivalUntilMillis
+          && !first(request.anchor(), any -> true, context).equals(self)
+              ? first(request.anchor(), answers.and(node -> !node.equals(self)), context)
+              : self;
+      case ONCE -> first(request.anchor(), answers.or(self::equals), context);
+      case TWICE -> {
+        // If this node has passed it on, then no other one executes.
+        rivalUntilMillis = Long.MIN_VALUE;
+        yield self;
+      }
+    };
+  }
+
+  /** Another batch or write has been in the way of a batch of this node. */
+  void onConflict(Moment now) {
+    rivalUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
+  }
+
+  void onHandedOver(boolean isAnswered, Moment now) {
+    rivalUntilMillis = isAnswered && now.steadyMillis() < rivalUntilMillis
+        ? now.steadyMillis() + RIVALRY_MILLIS
+        : Long.MIN_VALUE;
+  }
+
+  /** A node that was down does not know yet what it has missed, so it is on probation like a silent one. */
+  private static boolean isTrusted(NodeId node, EventContext context) {
+    if (node.equals(context.self())) {
+      return true;
+    }
+    if (!answers(node, context)) {
+      context.estimates().onPassedOver(node, context.now());
+    }
+    return !context.estimates().isOnProbation(node, context.now());
+  }
+
+  private static boolean answers(NodeId node, EventContext context) {
+    return context.isLive(node) && context.estimates().delayMillis(node, context.now()) < ExecutorWatch.SILENT_MILLIS;
+  }
+
+  /** A node that stands in for an executor gets its votes, if that one works again. */
+  private static boolean stillHangs(NodeId node, EventContext context) {
+    var estimates = context.estimates();
+    return estimates.isOnProbation(node, context.now()) && estimates.sinceOrderedAnswerMillis(node,
+        context.now()) >= ExecutorWatch.SILENT_MILLIS + estimates.roundTripMillis(node);
+  }
+
+  /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */
+  public static boolean declines(Request.Execute request, EventContext context) {
+    int anchor = request.anchor();
+    if (request.mayBeGivenBack() && lags(anchor, context)) {
+      return true;
+    }
+    ToIntFunction<NodeId> rank = node -> request.sending() == Request.Sending.NEARBY
+        ? context.fitness(node).unfitness()
+        : reluctance(node, anchor, context);
+    int own = rank.applyAsInt(context.self());
+    return own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
+        .anyMatch(node -> context.isLive(node) && rank.applyAsInt(node) < own);
+  }
+
+  /** @param isQueued whether the request, which runs here, has found a queue */
+  public void onArrived(Request.Execute request, boolean isQueued, Moment now) {
+    if (request.sending() != Request.Sending.NEARBY) {
+      arrived[Fitness.quarterOf(request.anchor())]++;
+    } else if (!request.onlyReads()) {
+      press(isQueued ? QUEUED_PRESSURE : -1, now);
+    }
+  }
+
+  /** A batch with requests without a note has met a conflict. */
+  void onNearbyConflict(Moment now) {
+    press(CONFLICT_PRESSURE, now);
+  }
+
+  private void press(int more, Moment now) {
+    pressure = Math.clamp((long) pressure + more, 0, 2 * HIGH_PRESSURE);
+    if (more > 0 && pressure >= HIGH_PRESSURE) {
+      useAnchors(now);
+    }
+  }
+
+  /** For a time, requests that write go to their anchors, also without a note. */
+  public void useAnchors(Moment now) {
+    anchorsUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
+  }
+
+  public boolean usesAnchors(Moment now) {
+    return now.steadyMillis() < anchorsUntilMillis;
+  }
+
+  /** How many requests have come here for their anchors since the last call, by quarter. */
+  public List<Long> takeArrived() {
+    var taken = Arrays.stream(arrived).boxed().toList();
+    Arrays.fill(arrived, 0);
+    return taken;
+  }
+
+  /** The least anchor that is noted for any of the keys. */
+  public OptionalInt anchor(List<Key> keys, Moment now) {
+    int least = Integer.MAX_VALUE;
+    for (int i = 0; i < keys.size() && !notes.isEmpty(); i++) {
+      var note = notes.get(keys.get(i));
+      least = note != null && note.untilMillis > now.steadyMillis() ? Math.min(least, note.anchor) : least;
+    }
+    return least == Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of(least);
+  }
+
+  public void note(Key key, int anchor, Moment now) {
+
+    notes.putLast(key,
+        new Note(Math.min(anchor, anchor(List.of(key), now).orElse(anchor)), now.steadyMillis() + NOTE_MILLIS));
+    while (notes.size() > MOST_NOTES || notes.firstEntry().getValue().untilMillis <= now.steadyMillis()) {
+      notes.pollFirstEntry();
+    }
+  }
+}
