@@ -60,8 +60,8 @@ record Architecture(String root) {
           List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
               List.of(""))),
       Map.entry("engine",
-          List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),
-              List.of("scan"), List.of("store"), List.of(""))),
+          List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("migration"),
+              List.of("database"), List.of("scan"), List.of("store"), List.of(""))),
       Map.entry("cluster.storage", List.of(List.of("element", "slot"), List.of(""))),
       Map.entry("cluster.path", List.of(List.of("port"), List.of("request"), List.of("order"), List.of(""))),
       Map.entry("cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of(""))),
@@ -200,6 +200,19 @@ record Architecture(String root) {
         .resideInAPackage(below("cluster.path"));
   }
 
+  /** Only a start and a restore know the migration. Its steps pass through the classes that carry every step. */
+  ArchRule noRequestKnowsTheMigration() {
+    var migration = new String[] {below("cluster.migration"), below("engine.migration")};
+    var opening = "Database|NodeTasks|Restore|BackupReader|KeyCopies|RestoredRecords";
+    var carrying = "StepCodec|MigrationCodec|StoreLinks|StepBatch|RocksReplicaStore|UnsettledKeys";
+    return CompositeArchRule
+        .of(noClasses().that().resideOutsideOfPackages(migration).and().haveNameNotMatching(named(opening)).should()
+            .dependOnClassesThat().resideInAnyPackage(migration))
+        .and(noClasses().that().resideOutsideOfPackages(migration).and()
+            .haveNameNotMatching(named(carrying + "|AnswerSizes|MigrationStep|MigrationAnswer")).should()
+            .dependOnClassesThat().haveNameMatching(named("MigrationStep|MigrationAnswer")));
+  }
+
   ArchRule featuresDoNotImportEachOther() {
     return slices().assignedFrom(features()).should().notDependOnEachOther();
   }
@@ -246,7 +259,7 @@ record Architecture(String root) {
     var early = "NodeClock|SystemClock|NodeLife|StartFiles|Restore|OwnRestore|BackupArchive|Datagrams|Certificates";
     return noClasses().that().resideInAPackage(root + ".verticles..").and()
         .resideOutsideOfPackage(root + ".verticles.transfer..").and()
-        .haveNameNotMatching(".*\\.(" + showing + "|" + early + ")(\\$.*)?").should()
+        .haveNameNotMatching(named(showing + "|" + early)).should()
         .accessTargetWhere(target("the time of day of this machine",
             (owner, name) -> owner.endsWith(".SystemClock") && name.startsWith("wall")));
   }
@@ -288,6 +301,11 @@ record Architecture(String root) {
     return noMethods().that().areStatic().and().areDeclaredInClassesThat()
         .doNotHaveFullyQualifiedName(root + ".cli.Main")
         .should().haveName("main");
+  }
+
+  /** Matches the classes with these simple names, and the classes inside them. */
+  private static String named(String alternatives) {
+    return ".*\\.(" + alternatives + ")(\\$.*)?";
   }
 
   private String below(String place) {

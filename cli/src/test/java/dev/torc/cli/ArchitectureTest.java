@@ -68,6 +68,8 @@ class ArchitectureTest {
         law("the cluster has known packages", Architecture::theClusterHasKnownPackages, "InAnUnknownRoom"),
         law("the path of commands lies above the cluster", Architecture::thePathOfCommandsLiesAboveTheCluster,
             "KnowsACommand"),
+        law("no request knows the migration", Architecture::noRequestKnowsTheMigration, "KnowsTheMigration.state",
+            "KnowsTheMigration.step"),
         law("features do not import each other", Architecture::featuresDoNotImportEachOther, "KnowsAnotherFeature"),
         law("the ground does not import features", Architecture::theGroundDoesNotImportFeatures, "KnowsAFeature"),
         law("only the verticles and the command line know Vert.x", Architecture::onlyTheVerticlesKnowVertx,

@@ -14,7 +14,6 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -88,7 +87,7 @@ class MigrationTest {
     start();
     assertThat(waits(OTHER)).containsExactly(true, true, false);
     assertThat(waits(settled)).containsOnly(false);
-    assertThat(at(0, new StoreStep.Fetch(OTHER, 100, true))).isEqualTo(MigrationStep.UNFINISHED);
+    assertThat(at(0, new StoreStep.Fetch(OTHER, 100, true))).isEqualTo(StoreAnswer.Failed.UNSETTLED);
     assertThat(at(0, new StoreStep.Fetch(OTHER, 100, false))).isEqualTo(new StoreAnswer.Held(OLD));
     migrate();
     assertThat(values(OTHER)).containsOnly("new");
@@ -318,7 +317,7 @@ class MigrationTest {
 
   private List<Boolean> waits(Key key) {
     return IntStream.range(0, NODES)
-        .mapToObj(node -> at(node, new StoreStep.Look(key, Selected.NONE)).equals(MigrationStep.UNFINISHED)).toList();
+        .mapToObj(node -> at(node, new StoreStep.Look(key, Selected.NONE)).equals(StoreAnswer.Failed.UNSETTLED)).toList();
   }
 
   private List<String> values(Key key) {

@@ -1,5 +1,7 @@
 package dev.torc.cluster.restore;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.migration.Decisions;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.version.StoredRecord;
 
@@ -30,7 +32,12 @@ public final class KeyCopies {
     return record;
   }
 
-  FormerState latest() {
+  /** The record after all transactions. */
+  StoredRecord settled(Key key, Decisions decisions) {
+    return decisions.settle(key, record, latest);
+  }
+
+  public FormerState latest() {
     return latest;
   }
 }

@@ -1,6 +1,7 @@
 package dev.torc.cluster.restore;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.migration.Decisions;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.function.Function;
 
@@ -26,13 +27,13 @@ public final class RestoredRecords {
 
   /** {@link StoredRecord#EMPTY} if the new cluster gets no record of the key. */
   public StoredRecord of(Key key, KeyCopies copies) {
-    var record = decisions.settle(key, copies);
+    var record = copies.settled(key, decisions);
     if (!key.isElement()) {
       return record;
     }
     if (collection == null || !key.isElementOf(collection)) {
       collection = key.collection();
-      root = decisions.settle(collection, find.apply(collection));
+      root = find.apply(collection).settled(collection, decisions);
     }
     // An element without a record of its key is of an unfinished write, or an earlier restore has lost its deletion.
     return root.isEmpty() || record.isDroppedBy(root) ? StoredRecord.EMPTY : record;

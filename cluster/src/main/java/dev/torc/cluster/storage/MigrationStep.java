@@ -5,10 +5,6 @@ import dev.torc.protocol.Bytes;
 
 /** A step on the acceptors' states that a store has from formats 1 and 2. Any shard performs it. */
 public sealed interface MigrationStep extends StoreStep {
-  /** The answer to a read of a key whose state may hold a write that its record lacks. */
-  StoreAnswer.Failed UNFINISHED = new StoreAnswer.Failed(StoreAnswer.Cause.COUNTING,
-      "an operation of the former release on this key is being completed; this needs a majority of its replicas");
-
   @Override
   default boolean isBackground() { return true; }
 

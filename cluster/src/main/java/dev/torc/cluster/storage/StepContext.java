@@ -51,7 +51,7 @@ public interface StepContext extends Stamper {
   boolean hasElements(Key key);
 
   /** Whether the key may have a write from format 1 or 2 that is not in its record yet. */
-  default boolean awaitsMigration(Key key) {
+  default boolean isUnsettled(Key key) {
     return false;
   }
 

@@ -189,6 +189,10 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
   /** The step was not performed, or not reliably. This never means "not found". */
   record Failed(Cause cause, String reason) implements StoreAnswer {
+    /** The answer to a read of a key that {@linkplain StepContext#isUnsettled is unsettled}. */
+    public static final Failed UNSETTLED = new Failed(Cause.COUNTING,
+        "an operation of the former release on this key is being completed; this needs a majority of its replicas");
+
     public boolean isOfDisk() { return cause == Cause.DISK || cause == Cause.COMMIT; }
   }
 

@@ -182,8 +182,8 @@ public sealed interface StoreStep
       var told = small
           ? new StoreAnswer.Held(Outlines.of(current, outlineAboveBytes))
           : new StoreAnswer.HeldVersion(current.version(), current.siblings().size());
-      if (withLocks && context.awaitsMigration(key)) {
-        return new Applied(current, MigrationStep.UNFINISHED);
+      if (withLocks && context.isUnsettled(key)) {
+        return new Applied(current, StoreAnswer.Failed.UNSETTLED);
       }
       // Locks are lost with the promises. Without them, the read could miss a batch that was committed.
       if (withLocks && context.wholeness(key.slot()).lacksPromises()) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.MigrationStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
@@ -20,7 +20,7 @@ class UpgradeTranscriptTest extends Transcript {
   @Test
   void aReadAtAMajorityBeginsAgainUntilItsKeyIsMigrated() {
     says(ask(read(Level.SLOPPY)), store(1, OWN), send(B, 2, OTHER));
-    says(stores(1, MigrationStep.UNFINISHED));
+    says(stores(1, StoreAnswer.Failed.UNSETTLED));
     says(answers(2, held(OLD)));
     assertThat(afterMillis(30)).hasSize(2);
     var completed = then(OLD, "new", 8, 9);
@@ -33,7 +33,7 @@ class UpgradeTranscriptTest extends Transcript {
   void itIsRefusedWithTheReasonWhenItsTimeIsOver() {
     ask(read(Level.QUORUM));
     afterMillis(TIMEOUT - 20);
-    says(stores(1, MigrationStep.UNFINISHED), reply(Refusals.of(MigrationStep.UNFINISHED)));
+    says(stores(1, StoreAnswer.Failed.UNSETTLED), reply(Refusals.of(StoreAnswer.Failed.UNSETTLED)));
     nothingIsOpen();
   }
 
@@ -44,7 +44,7 @@ class UpgradeTranscriptTest extends Transcript {
     coordinator = coordinator(ring, 100,
         Stream.of(B, C, D, E).filter(it -> !replicas.contains(it)).toArray(NodeId[]::new));
     ask(read(Level.SLOPPY));
-    says(stores(1, MigrationStep.UNFINISHED), store(3, fetchWeakly()));
+    says(stores(1, StoreAnswer.Failed.UNSETTLED), store(3, fetchWeakly()));
   }
 
   @Test

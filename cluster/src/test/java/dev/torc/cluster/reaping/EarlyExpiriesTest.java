@@ -3,6 +3,7 @@ package dev.torc.cluster.reaping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.migration.EarlyExpiries;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;

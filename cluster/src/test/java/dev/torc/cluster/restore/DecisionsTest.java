@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.migration.Decisions;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.migration.FormerStateBytes;
 import dev.torc.cluster.version.Content;
@@ -28,42 +29,42 @@ class DecisionsTest {
     copies.add(FormerStateBytes.accepted(2, write(OLD, "second", new Dot(5, 20))));
     copies.add(FormerStateBytes.accepted(1, write(OLD, "first", new Dot(5, 15))));
     copies.add(write(StoredRecord.EMPTY, "beside", new Dot(3, 12)));
-    assertThat(values(decisions.settle(OTHER, copies))).containsExactlyInAnyOrder("second", "beside");
+    assertThat(values(copies.settled(OTHER, decisions))).containsExactlyInAnyOrder("second", "beside");
   }
 
   @Test
   void aDecidedTransactionIsCompletedAtAllOfItsKeys() {
-    decisions.learn(committed(Format.SECOND));
-    assertThat(values(decisions.settle(OTHER, locked(OLD, Format.SECOND)))).containsExactly("new");
+    decisions.learn(committed(Format.SECOND).latest());
+    assertThat(values(locked(OLD, Format.SECOND).settled(OTHER, decisions))).containsExactly("new");
   }
 
   @Test
   void anUndecidedTransactionChangesNothing() {
-    decisions.learn(locked(OLD, Format.SECOND));
-    assertThat(decisions.settle(OTHER, locked(OLD, Format.SECOND))).isEqualTo(OLD);
+    decisions.learn(locked(OLD, Format.SECOND).latest());
+    assertThat(locked(OLD, Format.SECOND).settled(OTHER, decisions)).isEqualTo(OLD);
   }
 
   @Test
   void aKeyThatIsUnlockedAlreadyKeepsWhatWasWrittenSince() {
-    decisions.learn(committed(Format.SECOND));
+    decisions.learn(committed(Format.SECOND).latest());
     var copies = new KeyCopies();
     var later = write(write(OLD, "new", LOCK), "later", new Dot(2, 200));
     copies.add(later);
     copies.add(FormerStateBytes.accepted(3, later));
-    assertThat(decisions.settle(OTHER, copies)).isEqualTo(later);
+    assertThat(copies.settled(OTHER, decisions)).isEqualTo(later);
   }
 
   @Test
   void anOrdinaryWriteThatTheTransactionHasNotSeenStaysBesideItsWrite() {
-    decisions.learn(committed(Format.SECOND));
+    decisions.learn(committed(Format.SECOND).latest());
     var since = write(OLD, "since", new Dot(2, 150));
-    assertThat(values(decisions.settle(OTHER, locked(since, Format.SECOND)))).containsExactlyInAnyOrder("new", "since");
+    assertThat(values(locked(since, Format.SECOND).settled(OTHER, decisions))).containsExactlyInAnyOrder("new", "since");
   }
 
   @Test
   void aWriteOfTheFirstFormatSupersedesWhatItFinds() {
-    decisions.learn(committed(Format.FIRST));
-    var settled = decisions.settle(OTHER, locked(OLD, Format.FIRST));
+    decisions.learn(committed(Format.FIRST).latest());
+    var settled = locked(OLD, Format.FIRST).settled(OTHER, decisions);
     assertThat(values(settled)).containsExactly("new");
     assertThat(settled.version().covers(OLD.version())).isTrue();
   }
@@ -74,7 +75,7 @@ class DecisionsTest {
     copies.add(OLD);
     copies.add(FormerStateBytes.accepted(1, OLD).in(FormerState.Stage.FINISHED));
     copies.add(FormerStateBytes.accepted(2, write(OLD, "never chosen", new Dot(5, 20))));
-    assertThat(decisions.settle(OTHER, copies)).isEqualTo(OLD);
+    assertThat(copies.settled(OTHER, decisions)).isEqualTo(OLD);
   }
 
   /** What the transaction has left at its primary key. */

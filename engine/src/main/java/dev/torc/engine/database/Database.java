@@ -11,10 +11,12 @@ import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.Forgotten;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.files.DiskSpace;
+import dev.torc.engine.migration.FormerStates;
 import dev.torc.engine.slot.Attendance;
 import dev.torc.engine.slot.Incarnation;
 import dev.torc.engine.slot.SlotBook;
 import dev.torc.engine.slot.SlotKnowledge;
+import dev.torc.engine.slot.UnsettledKeys;
 import dev.torc.engine.table.Tables;
 import dev.torc.engine.table.TablesWrite;
 import java.io.IOException;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Shards hold the gate as readers while they use the tables, and opening the database holds it as the writer. If the
  * number of the opening has changed, a shard drops what it has cached.
  */
-public final class Database implements AutoCloseable {
+public final class Database implements AutoCloseable, FormerStates.Host {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   /** Superseded values are reclaimed below this multiple of the free space at which values are refused. */
   private static final int RECLAIMED_BEFORE = 2;
@@ -55,7 +57,7 @@ public final class Database implements AutoCloseable {
   private final SyncTimes syncs;
   private final Gate gate = new Gate();
   private final Reclaiming reclaiming = new Reclaiming(this);
-  private final FormerStates formerStates = new FormerStates(this);
+  private final UnsettledKeys formerStates = new FormerStates(this, cause -> damage().note("the states of acceptors", cause));
   private boolean isFailedByReading;
   private volatile int opening;
   private volatile int format;
@@ -136,7 +138,7 @@ public final class Database implements AutoCloseable {
     return directory.book();
   }
 
-  public FormerStates formerStates() {
+  public UnsettledKeys formerStates() {
     return formerStates;
   }
 
@@ -144,6 +146,7 @@ public final class Database implements AutoCloseable {
    * The number of the current opening, which grows each time. A shard must not use data that it cached in an earlier
    * one.
    */
+  @Override
   public int opening() {
     return opening;
   }
@@ -183,6 +186,7 @@ public final class Database implements AutoCloseable {
     keepsUntilMillis = now().steadyMillis() + millis;
   }
 
+  @Override
   public boolean keepsAll() {
     return now().steadyMillis() < keepsUntilMillis;
   }
@@ -224,6 +228,7 @@ public final class Database implements AutoCloseable {
    * @param synced whether the batch and all earlier writes are on disk when this returns, whatever the configuration
    *   says
    */
+  @Override
   public void write(Tables into, WriteBatch batch, boolean synced) throws RocksDBException {
     writeAs(synced || config.writeSync() == WriteSync.ALWAYS, into, batch);
   }

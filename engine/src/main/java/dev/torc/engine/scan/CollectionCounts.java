@@ -29,10 +29,9 @@ import org.rocksdb.WriteBatch;
  * commit as the elements. Those that were used last are in memory.
  *
  * <p>
- * While the cluster has a node of format 2, this node may go back to that release, which would leave the rows stale. So
- * until then the counts are only in memory, and only sorted sets and lists have an index. The table exists from the
- * moment at which the cluster has format 3. Collections from before are counted at their first use, a limited number of
- * elements at a time, and by {@link Summarizing}.
+ * The table is created when the node knows its cluster, and its disk takes writes. Until then the counts are only in
+ * memory, and only sorted sets and lists have an index. A collection may lack its row, also after damage. It is then
+ * counted at its first use, a limited number of elements at a time, and by {@link Summarizing}.
  */
 public final class CollectionCounts {
   /** How many elements are counted before a write. A {@link Visit} counts the rest. */
@@ -89,7 +88,7 @@ public final class CollectionCounts {
     this.positioned = new PositionCache<>(shareBytes);
   }
 
-  /** Whether the cluster has reached format 3. */
+  /** Whether the table exists. */
   public boolean isStored() { return isStored; }
 
   /** Called when the database was opened again, and when it has got the table. */

@@ -2,7 +2,6 @@ package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.HintAnswer.Tally;
 import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer.Reported;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StepContext;
@@ -71,8 +70,8 @@ public final class Listings {
 
   /** @param context knows whether the answer may lack writes */
   public StoreAnswer look(StoreStep.Look look, Tables tables, StepContext context) {
-    return context.awaitsMigration(look.key())
-        ? MigrationStep.UNFINISHED
+    return context.isUnsettled(look.key())
+        ? StoreAnswer.Failed.UNSETTLED
         : answer("a key", () -> marked(look, reads(tables, look.outlineAboveBytes()).look(look), context));
   }
 

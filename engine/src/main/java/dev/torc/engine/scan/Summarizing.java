@@ -11,7 +11,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Reads a shard's records outside database 0 once, when the cluster has reached format 3. Each collection gets its
+ * Reads a shard's records outside database 0 when its summaries are new or damaged. Each collection gets its
  * count, and each key its entry in {@link OtherKeys}. Afterwards a missing row means that there is no element, so a new
  * collection needs no iterator.
  */

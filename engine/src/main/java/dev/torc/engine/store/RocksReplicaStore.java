@@ -378,7 +378,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   }
 
   @Override
-  public boolean awaitsMigration(Key key) {
+  public boolean isUnsettled(Key key) {
     return database.formerStates().isOpen(key, current);
   }
 

@@ -2,7 +2,6 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
@@ -285,7 +284,7 @@ final class SalvageRun {
   private void takeAcceptors(TornRange range, List<TornRange.Entry> entries, Tables tables) throws RocksDBException {
     for (var entry : entries) {
       try {
-        database.formerStates().add(DiskKey.parse(entry.key(), 0), FormerState.decode(entry.value()), tables);
+        database.formerStates().add(DiskKey.parse(entry.key(), 0), entry.value(), tables);
       } catch (MalformedException damaged) {
         range.onTorn();
       }

@@ -170,7 +170,7 @@ class DamageTest {
       var whole = states.keySet().stream().filter(key -> database.book().wholeness(key.slot()).isWhole()).toList();
       assertThat(KEYS - whole.size()).isBetween(1, KEYS / 10);
       assertThat(whole).allSatisfy(key -> assertThat(Scratch.one(store, new StoreStep.Look(key, Selected.NONE)))
-          .isEqualTo(MigrationStep.UNFINISHED));
+          .isEqualTo(StoreAnswer.Failed.UNSETTLED));
     }
   }
 

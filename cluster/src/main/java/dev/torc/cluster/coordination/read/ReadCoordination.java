@@ -17,7 +17,6 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -59,8 +58,8 @@ import java.util.stream.IntStream;
  * towards R. Below a majority it counts if no other replica is left, unless it may have lost synced writes.
  *
  * <p>
- * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While the migration from format
- * 2 completes an operation on the key, the read begins again after a pause.
+ * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While a replica reports the key as
+ * unsettled, the read begins again after a pause.
  *
  * <p>
  * <b>Fallbacks</b> replace replicas that are down or silent, if the level allows it. They count only when no other
@@ -86,7 +85,7 @@ public final class ReadCoordination extends Coordination {
   private StoredRecord merged = StoredRecord.EMPTY;
   /** Whether the answer must contain each write that was committed. A level without a majority may miss one. */
   private boolean needsLocks;
-  private boolean awaitsMigration;
+  private boolean isUnsettled;
   /** Where the page of elements ends, if the read asks for one. */
   private int lastPlace = Key.LAST_PLACE;
   /** Whether all sources are asked repeatedly, because the answer must contain what the client has seen. */
@@ -236,7 +235,7 @@ public final class ReadCoordination extends Coordination {
 
   @Override
   public void onLate(EventContext context) {
-    if (replied || awaitsMigration || !hasMore()) {
+    if (replied || isUnsettled || !hasMore()) {
       return;
     }
     long left = untilLateMillis(context);
@@ -282,7 +281,7 @@ public final class ReadCoordination extends Coordination {
   /** If the replicas that are not given up are too few, each of the others gets one fallback. */
   @Override
   public void onSilence(EventContext context) {
-    if (replied || awaitsMigration) {
+    if (replied || isUnsettled) {
       return;
     }
     long givenUp = sources.replicasWhere(source -> !source.isLocked && givesUp(source.node, startedAt, context));
@@ -305,8 +304,8 @@ public final class ReadCoordination extends Coordination {
     source.isLocked = false;
     source.isCatchingUp |= answer instanceof StoreAnswer.CatchingUp;
     source.hasLostSynced |= Refusals.isOfLostData(answer, context);
-    if (upToDate == null && answer instanceof StoreAnswer.Failed failed && failed.equals(MigrationStep.UNFINISHED)) {
-      onUnfinished(place, context);
+    if (upToDate == null && StoreAnswer.Failed.UNSETTLED.equals(answer)) {
+      onUnsettled(place, context);
       return;
     }
     var record = sources.take(place, answer.content(), collection.readsElements());
@@ -323,15 +322,15 @@ public final class ReadCoordination extends Coordination {
     }
   }
 
-  /** The migration needs a majority. Without one, a level with fallbacks takes the record as it is. */
-  private void onUnfinished(int place, EventContext context) {
+  /** Only a majority settles a key. Without one, a level with fallbacks takes the record as it is. */
+  private void onUnsettled(int place, EventContext context) {
     if (order.live() < majority) {
       needsLocks = false;
       fetch(place, true, context);
     } else if (leftMillis(context) <= 2 * ASK_AGAIN_MILLIS + context.estimates().farthestMillis(order.nodes())) {
-      finish(Refusals.of(MigrationStep.UNFINISHED), context);
+      finish(Refusals.of(StoreAnswer.Failed.UNSETTLED), context);
     } else {
-      awaitsMigration = true;
+      isUnsettled = true;
       context.dropCalls(this);
       context.wakeAfter(this, ASK_AGAIN_MILLIS);
     }
@@ -535,7 +534,7 @@ public final class ReadCoordination extends Coordination {
     if (upToDate != null) {
       return;
     }
-    if (awaitsMigration) {
+    if (isUnsettled) {
       beginAgain(context);
       return;
     }

@@ -1,4 +1,4 @@
-package dev.torc.engine.database;
+package dev.torc.engine.migration;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
@@ -11,6 +11,7 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineException;
+import dev.torc.engine.slot.UnsettledKeys;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedSet;
+import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>
  * All shards share this object, and call it within the gate. Without an open or unread state they take no lock.
  */
-public final class FormerStates {
+public final class FormerStates implements UnsettledKeys {
   private static final Logger LOG = LoggerFactory.getLogger(FormerStates.class);
   /** How many states one step reads or deletes. */
   private static final int AT_ONCE = 1_000;
@@ -44,7 +46,17 @@ public final class FormerStates {
   /** See {@link #promised}. */
   private static final int TOO_LATE_BITS = 8;
 
-  private final Database database;
+  /** The database that holds the states. */
+  public interface Host {
+    int opening();
+
+    boolean keepsAll();
+
+    void write(Tables into, WriteBatch batch, boolean synced) throws RocksDBException;
+  }
+
+  private final Host database;
+  private final Consumer<Exception> onDamage;
   private final BitSet read = new BitSet(Slot.COUNT);
   /** Where the reading of a slot continues. */
   private final Map<Integer, ScanPoint> begun = new HashMap<>();
@@ -58,17 +70,18 @@ public final class FormerStates {
   private volatile boolean isEmpty;
   private volatile boolean isFinished;
 
-  FormerStates(Database database) {
+  public FormerStates(Host database, Consumer<Exception> onDamage) {
     this.database = database;
+    this.onDamage = onDamage;
   }
 
-  /** Whether the table has no state. Any thread may ask. */
+  @Override
   public boolean isEmpty() { return isEmpty; }
 
-  /** Whether no key is open. Any thread may ask. */
+  @Override
   public boolean isFinished() { return isFinished; }
 
-  /** Called by each shard before its first step on an opening of the database. */
+  @Override
   public synchronized void load(Tables tables) throws RocksDBException {
     if (opening == database.opening()) {
       return;
@@ -77,7 +90,7 @@ public final class FormerStates {
       states.seek(ScanPoint.START);
       isEmpty = !states.isValid();
     } catch (RocksDBException damaged) {
-      database.damage().note("the states of acceptors", damaged);
+      onDamage.accept(damaged);
       isEmpty = false;
     }
     read.set(0, Slot.COUNT, isEmpty);
@@ -89,7 +102,7 @@ public final class FormerStates {
     opening = database.opening();
   }
 
-  /** Whether the key, or an element of it, is open or may be. */
+  @Override
   public boolean isOpen(Key key, Tables tables) {
     if (isFinished) {
       return false;
@@ -100,12 +113,13 @@ public final class FormerStates {
           read(key.slot(), key.slot() + 1, tables);
         }
       } catch (RocksDBException | MalformedException damaged) {
-        database.damage().note("the states of acceptors", damaged);
+        onDamage.accept(damaged);
       }
       return !read.get(key.slot()) || openParts.containsKey(whole(key));
     }
   }
 
+  @Override
   public synchronized StoreAnswer perform(MigrationStep step, Tables tables) {
     try {
       return switch (step) {
@@ -114,19 +128,20 @@ public final class FormerStates {
         case MigrationStep.Drop drop -> drop(tables);
       };
     } catch (RocksDBException | MalformedException cause) {
-      database.damage().note("the states of acceptors", cause);
+      onDamage.accept(cause);
       return new StoreAnswer.Failed(StoreAnswer.Cause.DISK, EngineException.line(cause));
     }
   }
 
-  /** Takes over a state of a database that was set aside. */
-  public synchronized void add(Key key, FormerState salvaged, Tables tables) throws RocksDBException {
+  @Override
+  public synchronized void add(Key key, byte[] state, Tables tables) throws RocksDBException {
+    var salvaged = FormerState.decode(state);
     if (FormerState.ORDER.compare(salvaged, state(key, tables)) > 0) {
       put(key, salvaged, false, tables);
     }
   }
 
-  /** Adds to the batch that a slot has no states, because this node holds it anew. */
+  @Override
   public synchronized void deleteSlot(int slot, Tables tables, WriteBatch batch) throws RocksDBException {
     if (isEmpty) {
       return;

@@ -1,4 +1,4 @@
-package dev.torc.cluster.reaping;
+package dev.torc.cluster.migration;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
@@ -24,7 +24,7 @@ public final class EarlyExpiries implements BackgroundTask {
   private static final long TIMEOUT_MILLIS = 2_000;
 
   /** If a replica has not answered, all tombstones are read again after this time. */
-  static final long AGAIN_MILLIS = 30_000;
+  public static final long AGAIN_MILLIS = 30_000;
 
   /** Keeps later processes from doing the work again. */
   public interface Completion {

@@ -1,7 +1,6 @@
-package dev.torc.cluster.restore;
+package dev.torc.cluster.migration;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,16 +14,15 @@ import java.util.TreeMap;
 public final class Decisions {
   private final TreeMap<Key, List<FormerState.Write>> writes = new TreeMap<>();
 
-  public void learn(KeyCopies copies) {
-    copies.latest().commits()
+  public void learn(FormerState state) {
+    state.commits()
         .forEach(write -> writes.computeIfAbsent(write.key(), key -> new ArrayList<>()).add(write));
   }
 
   /** The record of a key after all transactions. */
-  public StoredRecord settle(Key key, KeyCopies copies) {
-    var state = copies.latest();
-    return state.stage() == FormerState.Stage.FINISHED || FormerState.isOutdatedBy(copies.record())
-        ? copies.record()
-        : copies.record().merge(state.completed(key, writes.getOrDefault(key, List.of())));
+  public StoredRecord settle(Key key, StoredRecord record, FormerState state) {
+    return state.stage() == FormerState.Stage.FINISHED || FormerState.isOutdatedBy(record)
+        ? record
+        : record.merge(state.completed(key, writes.getOrDefault(key, List.of())));
   }
 }

@@ -1,0 +1,3 @@
+package dev.torc.losing.cluster.migration;
+
+public final class OldState {}
