@@ -2,6 +2,7 @@ package dev.torc.cluster.ring;
 
 import java.util.Objects;
 import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /**
  * What a member holds as an acceptor for the next epoch. It is on disk before the member answers.
@@ -38,5 +39,17 @@ public record AcceptorState(long seat, long epoch, Ballot promised, Ballot accep
 
   public AcceptorState accept(Ballot ballot, Topology topology) {
     return new AcceptorState(seat, epoch, ballot, ballot, Optional.of(topology));
+  }
+
+  /**
+   * The state of a node without stored votes. The number of a founder is known to all. A node that has lost its votes,
+   * or joined later, has a random one.
+   *
+   * @param isForming whether the node has derived the topology from the founders, and has neither stored nor got one
+   */
+  public static AcceptorState first(NodeId self, Topology topology, boolean isForming, boolean hasLostVotes,
+      RandomGenerator random) {
+    boolean isFounder = isForming && (!hasLostVotes || topology.members().size() == 1);
+    return none(isFounder ? Seat.ofFounder(self).number() : random.nextLong() | 1);
   }
 }

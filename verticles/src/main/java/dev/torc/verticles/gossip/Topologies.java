@@ -9,10 +9,10 @@ import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Agreement;
+import dev.torc.cluster.topology.DetectorWait;
 import dev.torc.cluster.topology.ForcedTopology;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Precautions;
@@ -25,7 +25,6 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.time.SystemClock;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -41,9 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class Topologies {
   private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
   private static final long CHANGE_MILLIS = 10_000;
-  /** By this time, the phi of a node that has stopped is above {@link #USUAL_PHI}. */
-  private static final long DETECTION_MILLIS = 4_500;
-  private static final double USUAL_PHI = 1;
   private static final long BY_ITSELF = 0;
 
   private final Gossiper gossiper;
@@ -56,7 +52,7 @@ public final class Topologies {
   private final ConfiguredChanges configured;
   private final LatestUsers latestUsers;
   private final TreeMap<Long, Consumer<TopologyRequest.Result>> waiting = new TreeMap<>();
-  private final List<Postponed> postponed = new ArrayList<>();
+  private final DetectorWait<Runnable> detection;
   private Agreement agreement;
   private Rebalancer rebalancer;
   private RollCall rollCall;
@@ -65,8 +61,6 @@ public final class Topologies {
   private long nextId = 1;
   /** A topology that was chosen, but could not be written yet. */
   private Optional<Topology> unsaved = Optional.empty();
-
-  private record Postponed(List<NodeId> dead, long endMillis, Runnable step) {}
 
   /**
    * What the last run of this node kept.
@@ -102,11 +96,12 @@ public final class Topologies {
     this.configured = new ConfiguredChanges(saved.configured(), keeping::configured);
     this.gossip = gossip;
     this.post = post;
+    this.detection = new DetectorWait<>(gossiper.self().id(), gossiper::alive);
   }
 
   void onTick(Moment now) {
     latestUsers.onTick(saved.topology().isEmpty(), now);
-    resumePostponed(now);
+    detection.onTick(id -> gossiper.health(now).of(id).map(it -> it.phi()), now.steadyMillis()).forEach(Runnable::run);
     if (agreement == null) {
       begin(now);
       return;
@@ -154,7 +149,8 @@ public final class Topologies {
     var random = new SecureRandom();
     var self = gossiper.self().id();
     var topology = saved.topology().orElseGet(() -> Topology.first(ring));
-    var votes = saved.votes().orElseGet(() -> firstVotes(topology, self, random));
+    var votes = saved.votes()
+        .orElseGet(() -> AcceptorState.first(self, topology, saved.topology().isEmpty(), saved.hasLostVotes(), random));
     try {
       keeping.votes(votes);
       keeping.topology(topology);
@@ -168,13 +164,6 @@ public final class Topologies {
     log = new TopologyLog(this::name, topology, now);
     publication.onTopology(topology);
     gossip.accept(gossiper.onTopology(topology, now));
-  }
-
-  /** The number of a founder is known to all. A node that has lost its votes, or joined later, has a random one. */
-  private AcceptorState firstVotes(Topology topology, NodeId self, SecureRandom random) {
-    boolean isFounder = topology.epoch() == Topology.FIRST_EPOCH && saved.topology().isEmpty()
-        && (!saved.hasLostVotes() || topology.members().size() == 1);
-    return AcceptorState.none(isFounder ? Seat.ofFounder(self).number() : random.nextLong() | 1);
   }
 
   private void followPeers() {
@@ -209,25 +198,8 @@ public final class Topologies {
     }
   }
 
-  /** A node that has just stopped still counts as up. So a step that declares it dead waits for the detector. */
   private void afterDetection(List<NodeId> dead, Runnable step) {
-    if (dead.contains(gossiper.self().id()) || dead.stream().noneMatch(gossiper::alive)) {
-      step.run();
-    } else {
-      postponed.add(new Postponed(dead, SystemClock.now().steadyMillis() + DETECTION_MILLIS, step));
-    }
-  }
-
-  private void resumePostponed(Moment now) {
-    var due = postponed.stream().filter(it -> it.dead.stream().noneMatch(gossiper::alive)
-        || now.steadyMillis() >= it.endMillis && it.dead.stream().anyMatch(id -> isHeard(id, now))).toList();
-    postponed.removeAll(due);
-    due.forEach(it -> it.step.run());
-  }
-
-  /** After uneven heartbeats, the detector needs longer. So a silent node may still count as up. */
-  private boolean isHeard(NodeId id, Moment now) {
-    return gossiper.health(now).of(id).filter(it -> it.phi() < USUAL_PHI).isPresent();
+    detection.onStep(dead, step, SystemClock.now().steadyMillis()).ifPresent(Runnable::run);
   }
 
   private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {

@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.path.port.MemoryShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,7 +21,7 @@ import java.util.List;
  */
 public final class ByteBudget {
   /** Shorter data is not counted. */
-  public static final int LARGE_BYTES = 64 * 1024;
+  public static final int LARGE_BYTES = MemoryShare.LARGE_BYTES;
 
   private final long limitBytes;
   private final Deque<Share> waiting = new ArrayDeque<>();
@@ -96,7 +97,7 @@ public final class ByteBudget {
   }
 
   /** The memory of one connection. Only one thread may use it. */
-  public final class Share {
+  public final class Share implements MemoryShare {
     private final Runnable onGranted;
     private long held;
     private long wanted;
@@ -107,18 +108,14 @@ public final class ByteBudget {
       this.onGranted = onGranted;
     }
 
+    @Override
     public long held() {
       synchronized (ByteBudget.this) {
         return held;
       }
     }
 
-    /**
-     * Raises the share to so many bytes, if it is smaller. False if the share must wait. A second call before its turn
-     * replaces the first.
-     *
-     * @param overdraw whether the share can free nothing before it has more
-     */
+    @Override
     public boolean raise(long bytes, boolean overdraw) {
       synchronized (ByteBudget.this) {
         if (bytes <= held || isClosed) {
@@ -139,7 +136,7 @@ public final class ByteBudget {
       }
     }
 
-    /** Sets the share to so many bytes, also over the limit, because they are already in use. */
+    @Override
     public void become(long bytes) {
       synchronized (ByteBudget.this) {
         if (bytes == held || isClosed) {
@@ -150,9 +147,7 @@ public final class ByteBudget {
       granted().forEach(Runnable::run);
     }
 
-    /**
-     * Raises the share to so many bytes, if it is smaller. If they do not fit, it returns false and changes nothing.
-     */
+    @Override
     public boolean raiseNow(long bytes) {
       return raiseNow(bytes, false);
     }
@@ -171,14 +166,14 @@ public final class ByteBudget {
       }
     }
 
-    /** The memory of all other shares. */
+    @Override
     public long othersHeld() {
       synchronized (ByteBudget.this) {
         return heldBytes - held;
       }
     }
 
-    /** Releases all memory and stops waiting. A closed share counts nothing, because no owner would release it. */
+    @Override
     public void close() {
       synchronized (ByteBudget.this) {
         cancel();
@@ -187,6 +182,17 @@ public final class ByteBudget {
       }
       granted().forEach(Runnable::run);
     }
+
+    @Override
+    public long limitBytes() {
+      return limitBytes;
+    }
+
+    @Override
+    public boolean isOverLimit() { return overLimit; }
+
+    @Override
+    public boolean isAnyWaiting() { return waiting() > 0; }
 
     private void cancel() {
       if (wanted > 0) {

@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -12,7 +13,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * size is known, and the largest is assumed. All event loops write without synchronisation. A wrong size costs a read
  * some waiting, or gives it memory before its turn.
  */
-public final class ValueSizes {
+public final class ValueSizes implements ReplyHold.Sizes {
   /** A full pipeline of smaller values stays within a few MB. */
   static final int ABOVE_BYTES = 8 << 10;
 
@@ -32,12 +33,12 @@ public final class ValueSizes {
     hadLarge = assumedBytes > 0;
   }
 
-  /** 0 for a value that is not large. */
+  @Override
   public long expected(Bytes key) {
     return hadLarge ? Math.abs(largeBytes[place(key)]) : 0;
   }
 
-  /** The same, but 0 for a value that this node has not seen since its start. */
+  @Override
   public long known(Bytes key) {
     return hadLarge ? Math.max(0, largeBytes[place(key)]) : 0;
   }
@@ -50,12 +51,13 @@ public final class ValueSizes {
     }
   }
 
-  /** The greatest offset at which a command of this node has changed the string in place; 0 if none is known. */
+  @Override
   public long reached(Bytes key) {
     long entry = reached.get(place(key) % REACHED_PLACES);
     return (int) (entry >>> Integer.SIZE) == key.hashCode() ? (int) entry : 0;
   }
 
+  @Override
   public void onReached(Bytes key, long offset) {
     reached.set(place(key) % REACHED_PLACES,
         (long) key.hashCode() << Integer.SIZE | Math.clamp(offset, (int) reached(key), Integer.MAX_VALUE));

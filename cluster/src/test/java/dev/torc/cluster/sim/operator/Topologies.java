@@ -10,7 +10,6 @@ import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.Agreement;
@@ -78,9 +77,8 @@ final class Topologies {
   private void begin() {
     if (node.gossiper.formed()) {
       var topology = saved.orElseGet(() -> Topology.first(Ring.of(node.gossiper.ringMembers(), Site.REPLICAS)));
-      boolean isFounder = saved.isEmpty() && (!hasLostVotes || topology.members().size() == 1);
       volume.votes = volume.votes.or(() -> Optional
-          .of(AcceptorState.none(isFounder ? Seat.ofFounder(node.id).number() : site.kernel.random().nextLong() | 1)));
+          .of(AcceptorState.first(node.id, topology, saved.isEmpty(), hasLostVotes, site.kernel.random())));
       agreement = new Agreement(node.id, topology, volume.votes.get(), site.kernel.split());
       rebalancer = new Rebalancer(node.id, site::target);
       follow(topology);

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.request.Identity;
@@ -16,7 +17,6 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.memory.Backlog;
 import dev.torc.verticles.client.memory.InputHold;
-import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.memory.StrangerHold;
 import dev.torc.verticles.client.reply.LocalEnd;
@@ -113,7 +113,8 @@ public final class ClientConnection implements Caller {
     this.outlet = new ReplyOutlet(socket, client, this::onSent);
     var memory = loop.memory();
     this.input = new InputHold(memory, () -> loop.run(this::onInputGranted), () -> loop.run(this::onAheadGranted));
-    this.replies = new ReplyHold(memory.replies(), memory.sizes(), () -> loop.run(this::onReplyGranted));
+    this.replies = new ReplyHold(memory.replies().share(() -> loop.run(this::onReplyGranted)), memory.sizes(),
+        SystemClock::nanos);
     this.output = new ClientOutput(pipeline, outlet, listener, tracker, replies, loop.meters().traffic());
     this.messages = new ClientMessages(this, listener, pipeline, output);
     this.commands = new CommandDispatch(this, pipeline, input, replies, listener);

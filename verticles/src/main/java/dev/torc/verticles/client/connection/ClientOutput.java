@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.ReplyPipeline;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.meter.Traffic;
 import dev.torc.verticles.client.socket.ReplyOutlet;
 import dev.torc.verticles.loop.ByteBudget;

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.memory;
 
+import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.protocol.resp.RespValue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;

@@ -4,6 +4,6 @@
  *
  * <p>
  * Read first: {@link dev.torc.verticles.client.memory.Reservation}, {@link dev.torc.verticles.client.memory.InputHold},
- * {@link dev.torc.verticles.client.memory.ReplyHold}.
+ * {@link dev.torc.cluster.path.order.ReplyHold}.
  */
 package dev.torc.verticles.client.memory;

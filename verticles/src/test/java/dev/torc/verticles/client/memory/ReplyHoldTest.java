@@ -2,6 +2,7 @@ package dev.torc.verticles.client.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.table.CommandParser;
@@ -21,7 +22,8 @@ class ReplyHoldTest {
 
   private final ByteBudget budget = new ByteBudget(LIMIT);
   private final ByteBudget.Share others = budget.share(() -> {});
-  private final ReplyHold hold = new ReplyHold(budget, new ValueSizes(0), () -> {});
+  private long nanos;
+  private final ReplyHold hold = new ReplyHold(budget.share(() -> {}), new ValueSizes(0), () -> nanos);
   private final List<String> events = new ArrayList<>();
 
   private void read(String name) {
@@ -31,7 +33,7 @@ class ReplyHoldTest {
   @Test
   void aShortCommandReservesTheValueThatItMakes() {
     var parser = new CommandParser();
-    var roomy = new ReplyHold(new ByteBudget(1 << 30), new ValueSizes(0), () -> {});
+    var roomy = new ReplyHold(new ByteBudget(1 << 30).share(() -> {}), new ValueSizes(0), () -> 0);
     assertThat(Stream.of("SETRANGE k 1000000 x", "SETBIT k 8000000 1", "SETRANGE k 10 x", "SET k v")
         .map(line -> roomy.expected(parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList()))))
         .containsExactly(2_000_000L, 2_000_000L, 0L, 0L);
@@ -42,7 +44,7 @@ class ReplyHoldTest {
     var parser = new CommandParser();
     Function<String, Command> parsed = line -> parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList());
     var sizes = new ValueSizes(0);
-    var roomy = new ReplyHold(new ByteBudget(1 << 30), sizes, () -> {});
+    var roomy = new ReplyHold(new ByteBudget(1 << 30).share(() -> {}), sizes, () -> 0);
     sizes.saw(Bytes.of("k"), 3_000_000);
     roomy.onReply(parsed.apply("SETRANGE k 1000000 x"), RespValue.integer(1_000_001));
     assertThat(Stream.of("SETBIT k 7000000 1", "GETBIT k 9", "GETRANGE k 5 9", "SETRANGE k 1500000 x",
@@ -53,7 +55,7 @@ class ReplyHoldTest {
   @Test
   void afterARestartOnlyAnOrderedReadOfAStringExpectsALargeValue() {
     var parser = new CommandParser();
-    var restarted = new ReplyHold(new ByteBudget(1 << 30), new ValueSizes(1_000_000), () -> {});
+    var restarted = new ReplyHold(new ByteBudget(1 << 30).share(() -> {}), new ValueSizes(1_000_000), () -> 0);
     assertThat(Stream.of("HGET k f", "ZRANGE k 0 9", "TYPE k", "DUMP k")
         .map(line -> restarted.expectedOfOrdered(parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList()))))
         .containsExactly(0L, 0L, 0L, 2_000_000L);
@@ -70,12 +72,24 @@ class ReplyHoldTest {
   void aReadThatFindsNoRoomInTimeIsRefusedAndWaitsForNothing() {
     others.become(LIMIT);
     read("first");
+    nanos = HOUR_MILLIS * 1_000_000 - 1;
     hold.refuseAfter(HOUR_MILLIS);
     assertThat(events).isEmpty();
-    hold.refuseAfter(0);
+    nanos++;
+    hold.refuseAfter(HOUR_MILLIS);
     assertThat(events).containsExactly("first is refused");
     assertThat(budget.waiting()).isZero();
     assertThat(hold.sharedBytes()).isZero();
+  }
+
+  @Test
+  void onlyTheFirstMediumReadOfAPipelinePassesAFullBudget() {
+    others.become(LIMIT);
+    for (var name : List.of("first", "second")) {
+      hold.start(ByteBudget.LARGE_BYTES, () -> events.add(name + " runs"), () -> events.add(name + " is refused"));
+    }
+    hold.close();
+    assertThat(events).containsExactly("first runs", "second is refused");
   }
 
   @Test

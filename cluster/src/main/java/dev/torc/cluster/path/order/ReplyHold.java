@@ -1,5 +1,7 @@
-package dev.torc.verticles.client.memory;
+package dev.torc.cluster.path.order;
 
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.MemoryShare;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.Command;
@@ -8,20 +10,32 @@ import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.loop.ByteBudget;
-import dev.torc.verticles.loop.ValueSizes;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /**
  * The memory that the large replies of a connection hold, from before the value is read until the client has received
  * it.
  */
 public final class ReplyHold {
+  /** The approximate sizes of values, which all connections of a node share. */
+  public interface Sizes {
+    /** 0 for a value that is not large. */
+    long expected(Bytes key);
+
+    /** The same, but 0 for a value that this node has not seen since its start. */
+    long known(Bytes key);
+
+    /** The greatest offset at which a command of this node has changed the string in place; 0 if none is known. */
+    long reached(Bytes key);
+
+    void onReached(Bytes key, long offset);
+  }
+
   /** @param refuse answers the command without running it */
-  private record Waiting(long bytes, long sinceNanos, Runnable start, Runnable refuse) {}
+  private record Waiting(long bytes, long sinceNanos, Action start, Action refuse) {}
 
   /** A value that is read may be here twice, because a peer sends it or gets it as a repair. */
   private static final long COPIES = 2;
@@ -30,19 +44,19 @@ public final class ReplyHold {
   /** An item of an array: its object, and the reference to it. */
   public static final long ITEM_BYTES = 24;
 
-  private final ByteBudget budget;
-  private final ByteBudget.Share share;
-  private final ValueSizes sizes;
+  private final LongSupplier nanos;
+  private final MemoryShare share;
+  private final Sizes sizes;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long expectedBytes;
   private long unsentBytes;
   private boolean leaving;
   private boolean closed;
 
-  public ReplyHold(ByteBudget budget, ValueSizes sizes, Runnable onGranted) {
-    this.budget = budget;
+  public ReplyHold(MemoryShare share, Sizes sizes, LongSupplier nanos) {
+    this.nanos = nanos;
     this.sizes = sizes;
-    this.share = budget.share(onGranted);
+    this.share = share;
   }
 
   /** The approximate memory that a read of these keys needs; 0 if it is not large. */
@@ -51,7 +65,7 @@ public final class ReplyHold {
     for (int i = 0; i < keys.size(); i++) {
       bytes += sizes.expected(keys.get(i));
     }
-    return Math.min(COPIES * bytes, budget.limitBytes());
+    return Math.min(COPIES * bytes, share.limitBytes());
   }
 
   /**
@@ -70,7 +84,7 @@ public final class ReplyHold {
   }
 
   private long withKnown(long madeBytes, Command command) {
-    return Math.min(COPIES * (madeBytes + knownBytes(command)), budget.limitBytes());
+    return Math.min(COPIES * (madeBytes + knownBytes(command)), share.limitBytes());
   }
 
   /** The size of the large values that this node has seen at the keys of the command. */
@@ -95,7 +109,7 @@ public final class ReplyHold {
     long offset = offsetOf(command);
     return offset == 0
         ? 0
-        : Math.min(COPIES * madeBytes(offset - sizes.reached(command.keys().getFirst())), budget.limitBytes());
+        : Math.min(COPIES * madeBytes(offset - sizes.reached(command.keys().getFirst())), share.limitBytes());
   }
 
   /** Called with each reply of a command for which memory was reserved. */
@@ -132,7 +146,7 @@ public final class ReplyHold {
   }
 
   private long madeBytes(long growth) {
-    return growth < LEAST_MADE_BYTES ? 0 : Math.min(growth, budget.limitBytes());
+    return growth < LEAST_MADE_BYTES ? 0 : Math.min(growth, share.limitBytes());
   }
 
   public static long bytesOf(RespValue reply) {
@@ -194,13 +208,13 @@ public final class ReplyHold {
    * @param overheadBytes that of the connection's earlier replies. Its limit for unread replies counts only their texts
    */
   public boolean admits(int times, long overheadBytes) {
-    return share.othersHeld() + overheadBytes <= times * budget.limitBytes();
+    return share.othersHeld() + overheadBytes <= times * share.limitBytes();
   }
 
   /**
    * Runs the read now, or when there is room for its values. If the client disconnects first, the read is refused.
    */
-  public void start(long bytes, Runnable start, Runnable refuse) {
+  public void start(long bytes, Action start, Action refuse) {
     if (bytes == 0 && waiting.isEmpty()) {
       start.run();
       return;
@@ -208,14 +222,14 @@ public final class ReplyHold {
     if (closed) {
       refuse.run();
     } else {
-      waiting.add(new Waiting(bytes, SystemClock.nanos(), start, refuse));
+      waiting.add(new Waiting(bytes, nanos.getAsLong(), start, refuse));
       startWaiting();
     }
   }
 
   /** Refuses reads that have waited for room this long. */
   public void refuseAfter(long millis) {
-    long now = SystemClock.nanos();
+    long now = nanos.getAsLong();
     while (!waiting.isEmpty() && now - waiting.peek().sinceNanos >= millis * 1_000_000) {
       waiting.poll().refuse.run();
     }
@@ -242,7 +256,7 @@ public final class ReplyHold {
     while (!waiting.isEmpty()) {
       long bytes = waiting.peek().bytes;
       // One read of a medium size never waits for other clients. Only a pipeline of them does.
-      boolean isFree = expectedBytes == 0 && bytes > 0 && bytes <= COPIES * ByteBudget.LARGE_BYTES;
+      boolean isFree = expectedBytes == 0 && bytes > 0 && bytes <= COPIES * MemoryShare.LARGE_BYTES;
       if (!(isFree ? share.raise(0, false) : mayHold(heldBytes() + bytes))) {
         return;
       }
@@ -254,7 +268,7 @@ public final class ReplyHold {
   /** A client with large unread replies may never read them. So it gets only memory for which no other client waits. */
   private boolean mayHold(long bytes) {
     return leaving && unsentBytes > 0
-        ? budget.waiting() == 0 && share.raiseNow(bytes)
+        ? !share.isAnyWaiting() && share.raiseNow(bytes)
         : share.raise(bytes, expectedBytes == 0 && share.held() > 0);
   }
 
@@ -278,7 +292,7 @@ public final class ReplyHold {
    */
   public void onUnsent(long unsent, boolean isLeaving) {
     leaving = isLeaving;
-    long large = unsent > ByteBudget.LARGE_BYTES ? unsent : 0;
+    long large = unsent > MemoryShare.LARGE_BYTES ? unsent : 0;
     if (large == unsentBytes && large == 0 && expectedBytes == 0 && share.held() == 0 && waiting.isEmpty()) {
       return;
     }
@@ -295,7 +309,7 @@ public final class ReplyHold {
    * Whether all clients together hold more than the limit. Small replies are not reserved in advance, so this can
    * happen.
    */
-  public boolean isOverLimit() { return budget.isOverLimit(); }
+  public boolean isOverLimit() { return share.isOverLimit(); }
 
   public long sharedBytes() {
     return share.held();
