@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
   /** After this time a node continues as usual, because the program that asked for the backup may have ended. */
-  public static final long HOLD_MILLIS = 10_000;
+  public static final int HOLD_MILLIS = 10_000;
   /** The directory of a copy while it is uploaded. */
   public static final String UPLOAD = ".upload";
 

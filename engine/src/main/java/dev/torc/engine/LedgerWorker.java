@@ -12,6 +12,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.database.SyncTimes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,8 +43,6 @@ public final class LedgerWorker implements LedgerState {
   private static final int MOST_CHECKED_AT_ONCE = 64;
   /** Steps that wait for locks end at their time, also if no other step comes. */
   private static final long WAITING_NANOS = 100_000_000;
-  /** After a longer sync the ledger stays silent, so that its peers pass it over. */
-  private static final long HEALTHY_SYNC_MILLIS = 50;
   private static final StoreAnswer PASSED = new BatchAnswer.Yes();
   private static final StoreAnswer FULL = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many batches are waiting");
@@ -143,7 +142,8 @@ public final class LedgerWorker implements LedgerState {
 
   private boolean isSilent() {
     var since = unsyncedMillis.peek();
-    return since != null && host.time().get().steadyMillis() - since >= HEALTHY_SYNC_MILLIS;
+    // During a slow sync the ledger stays silent, so that its peers pass it over.
+    return since != null && host.time().get().steadyMillis() - since >= SyncTimes.SLOW_NANOS / 1_000_000;
   }
 
   public void wake() {

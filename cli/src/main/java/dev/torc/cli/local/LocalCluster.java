@@ -18,7 +18,6 @@ import java.util.stream.Collectors;
 
 /** The nodes of one data directory, as processes on this machine. */
 public final class LocalCluster {
-
   /**
    * A process that this object started. Its state comes from the process object, not from the command line as in
    * {@link NodeHome}. While a new process starts Java, its command line is missing for short moments.
@@ -32,7 +31,6 @@ public final class LocalCluster {
 
   static final Duration START_LIMIT = Duration.ofSeconds(60);
   public static final Duration STOP_LIMIT = Duration.ofSeconds(30);
-  private static final int QUERY_MILLIS = 2_000;
 
   private final ClusterLayout layout;
   private final List<NodeHome> homes;
@@ -148,7 +146,7 @@ public final class LocalCluster {
     var members = members();
     for (NodeHome home : members) {
       try {
-        views.add(new NodeQuery("127.0.0.1", home.port(), QUERY_MILLIS, login).ask());
+        views.add(new NodeQuery("127.0.0.1", home.port(), NodeQuery.SURVEY_MILLIS, login).ask());
       } catch (IOException notYet) {
         return Optional.empty();
       }

@@ -36,7 +36,6 @@ import picocli.CommandLine.Command;
     description = "Runs two nodes for a moment, for the archive of classes that deploy/torc makes.")
 public final class RehearseCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final int TIMEOUT_MILLIS = 5_000;
   private static final int KEEPS_PROFILES = 25;
   private static final int CONNECTIONS = 400;
   private static final List<String> QUESTIONS = List.of("HELLO 3", "SET a 1", "GET a", "INCR a", "SET b 2 NX PX 60000",
@@ -59,7 +58,7 @@ public final class RehearseCommand implements Callable<Integer> {
       for (int node = 0; node < 2; node++) {
         nodes.add(await(starter.start(config(data, node, ports, seeds))));
       }
-      var query = new NodeQuery("127.0.0.1", ports[0], TIMEOUT_MILLIS, Login.NONE);
+      var query = new NodeQuery("127.0.0.1", ports[0], NodeQuery.ANSWER_MILLIS, Login.NONE);
       if (!new Patience().until(() -> isFormed(query), LIMIT)) {
         throw new StartException("two nodes did not meet within " + LIMIT.toSeconds() + " s");
       }
@@ -95,7 +94,7 @@ public final class RehearseCommand implements Callable<Integer> {
   /** Sends the questions and reads the answers to the end of the connection. */
   private static void ask(int port, String questions) throws IOException {
     try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(TIMEOUT_MILLIS);
+      socket.setSoTimeout(NodeQuery.ANSWER_MILLIS);
       socket.getOutputStream().write(questions.getBytes(StandardCharsets.US_ASCII));
       socket.getInputStream().readAllBytes();
     }

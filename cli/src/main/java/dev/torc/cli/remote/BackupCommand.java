@@ -32,10 +32,8 @@ import picocli.CommandLine.Spec;
         "These copies are hard links: they are made at once, and take space only when the data changes.",
         "Copy them to another machine, and delete them. ${ROOT-COMMAND-NAME} restore founds a cluster from them."})
 public final class BackupCommand implements Callable<Integer> {
-  private static final int TIMEOUT_MILLIS = 5_000;
   /** A node may have much to write to a slow disk before it is copied. */
   private static final int PREPARE_MILLIS = 600_000;
-  private static final int COPY_MILLIS = (int) BackupSteps.HOLD_MILLIS;
 
   @Spec
   private CommandSpec spec;
@@ -69,13 +67,13 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   private int copyOnTheNodes() {
-    var nodes = asked.answer(TIMEOUT_MILLIS, NodeQuery::ask).queries(TIMEOUT_MILLIS, asked.login());
+    var nodes = asked.answer(NodeQuery.ANSWER_MILLIS, NodeQuery::ask).queries(NodeQuery.ANSWER_MILLIS, asked.login());
     var failures = new TreeMap<String, String>();
     // Each step begins when all nodes have completed the one before.
     askAll(nodes, PREPARE_MILLIS, List.of("KV.BACKUP", "PREPARE", name), failures);
     long began = SystemClock.now().steadyMillis();
-    askAll(nodes, COPY_MILLIS, List.of("KV.BACKUP", "HOLD"), failures);
-    askAll(nodes, COPY_MILLIS, List.of("KV.BACKUP", "TAKE"), failures);
+    askAll(nodes, BackupSteps.HOLD_MILLIS, List.of("KV.BACKUP", "HOLD"), failures);
+    askAll(nodes, BackupSteps.HOLD_MILLIS, List.of("KV.BACKUP", "TAKE"), failures);
     long tookMillis = SystemClock.now().steadyMillis() - began;
     if (tookMillis >= BackupSteps.HOLD_MILLIS) {
       throw new StartException("there is no backup: it took " + tookMillis + " ms to copy the nodes, allowed are "

@@ -1,6 +1,7 @@
 package dev.torc.cli.remote;
 
 import dev.torc.cli.ring.HotKeyTable;
+import dev.torc.cli.ring.NodeQuery;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -12,8 +13,6 @@ import picocli.CommandLine.Spec;
 @Command(name = "hot", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Prints the keys that most requests of a node's clients use.")
 public final class HotCommand implements Callable<Integer> {
-  private static final int TIMEOUT_MILLIS = 5_000;
-
   @Spec
   private CommandSpec spec;
 
@@ -22,7 +21,7 @@ public final class HotCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var info = node.answer(TIMEOUT_MILLIS, query -> query.text(List.of("INFO", "hotkeys")));
+    var info = node.answer(NodeQuery.ANSWER_MILLIS, query -> query.text(List.of("INFO", "hotkeys")));
     var out = spec.commandLine().getOut();
     out.print(HotKeyTable.render(info));
     out.flush();

@@ -1,5 +1,6 @@
 package dev.torc.cli.remote;
 
+import dev.torc.cli.ring.NodeQuery;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.util.List;
@@ -17,8 +18,6 @@ import picocli.CommandLine.Spec;
     description = "Says whether nodes can stop now, so that each key keeps a majority of current replicas.",
     footer = {"", "The exit code is 0 only if they can."})
 public final class OkToStopCommand implements Callable<Integer> {
-
-  private static final int TIMEOUT_MILLIS = 5_000;
   private static final long LOOK_MILLIS = 250;
   private static final String NOT_NOW = "TRYAGAIN ";
 
@@ -54,7 +53,7 @@ public final class OkToStopCommand implements Callable<Integer> {
   /** During a rolling restart, the node that is asked may itself be starting. */
   private Optional<String> harm() {
     try {
-      node.answer(TIMEOUT_MILLIS, query -> query.text(List.of("KV.TOPOLOGY", "CANSTOP", String.join(",", names))));
+      node.answer(NodeQuery.ANSWER_MILLIS, query -> query.text(List.of("KV.TOPOLOGY", "CANSTOP", String.join(",", names))));
       return Optional.empty();
     } catch (StartException refused) {
       if (refused.getMessage().startsWith(NOT_NOW) || (waits && refused.getCause() instanceof IOException)) {

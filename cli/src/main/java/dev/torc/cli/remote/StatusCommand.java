@@ -20,9 +20,6 @@ import picocli.CommandLine.Spec;
     description = "Prints the ring as one node sees it, and the repairs that are still to do.",
     footer = {"", "The exit code is 1 if the node does not answer, or if the cluster has not formed."})
 public final class StatusCommand implements Callable<Integer> {
-
-  private static final int TIMEOUT_MILLIS = 5_000;
-
   @Spec
   private CommandSpec spec;
 
@@ -34,7 +31,7 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var view = node.answer(TIMEOUT_MILLIS, NodeQuery::ask);
+    var view = node.answer(NodeQuery.ANSWER_MILLIS, NodeQuery::ask);
     var out = spec.commandLine().getOut();
     if (isJson) {
       out.println(RingJson.render(view, Repairs.ask(view, node.login())));

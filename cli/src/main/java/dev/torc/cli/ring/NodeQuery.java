@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
  * @param id of the node that has announced this address, and must answer there; empty if the user has given it
  */
 public record NodeQuery(String host, int port, int timeoutMillis, Login login, String id) {
-  private static final int CONNECT_MILLIS = 5_000;
+  /** The timeout of a login, and of a question that a node answers at once. */
+  public static final int ANSWER_MILLIS = 5_000;
+  /** The timeout of a question to each of several nodes, some of which may be down. */
+  public static final int SURVEY_MILLIS = 2_000;
 
   /** It starts with the first question, and ends with the process. */
   private static final class SharedVertx {
@@ -100,7 +103,7 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login, S
     var found = InetAddress.getByName(host);
     var address = (found instanceof Inet6Address ? "[" + found.getHostAddress() + "]" : found.getHostAddress()) + ":"
         + port;
-    var options = login.options().withTimeout(Duration.ofMillis(Math.min(timeoutMillis, CONNECT_MILLIS)));
+    var options = login.options().withTimeout(Duration.ofMillis(Math.min(timeoutMillis, ANSWER_MILLIS)));
     return TorcConnection.open(SharedVertx.INSTANCE, address, options)
         .recover(refused -> refused instanceof TorcException.Rejected it && it.code().equals("WRONGPASS")
             ? TorcConnection.open(SharedVertx.INSTANCE, address, options.withUser("", ""))

@@ -15,7 +15,6 @@ import java.util.concurrent.Executors;
  * @param silent the names and addresses of the nodes that did not answer
  */
 public record Repairs(List<RingView> views, List<String> silent) {
-  private static final int TIMEOUT_MILLIS = 2_000;
   /** Comparisons may be late while there is much to repair. A delay of more intervals than this is reported. */
   private static final int LATE_INTERVALS = 6;
 
@@ -65,7 +64,7 @@ public record Repairs(List<RingView> views, List<String> silent) {
 
   private static Asked ask(RingView.Member node, Login login) {
     try {
-      return new Asked(node.query(TIMEOUT_MILLIS, login).ask(), null);
+      return new Asked(node.query(NodeQuery.SURVEY_MILLIS, login).ask(), null);
     } catch (IOException | RuntimeException unreached) {
       return new Asked(null, node.name() + " (" + node.address() + ")");
     }

@@ -23,7 +23,6 @@ import java.util.List;
  * ({@link HintedHandoff}).
  */
 final class Bounds {
-  private static final long TIMEOUT_MILLIS = 2_000;
   /** How many times a hint is looked at during the maximum age. A look is due at least once a minute. */
   private static final int LOOKS_AT_AGE = 8;
   private static final long LOOK_EVERY_MILLIS = 60_000;
@@ -63,7 +62,7 @@ final class Bounds {
     }
     isBusy = true;
     from = excessBytes > 0 ? 0 : from;
-    context.ask(context.self(), new HintStep.ListOldest(from, window.size()), TIMEOUT_MILLIS, this::onListed);
+    context.ask(context.self(), new HintStep.ListOldest(from, window.size()), HintedHandoff.TIMEOUT_MILLIS, this::onListed);
   }
 
   private void onListed(StoreAnswer answer, TaskContext context) {
@@ -129,7 +128,7 @@ final class Bounds {
         ? Why.DELIVERED
         : item.confirmed.isEmpty() ? Why.GIVEN_UP : Why.HANDED_OVER;
     var drop = new HintStep.Drop(pending.owner(), pending.key(), pending.hint().record(), why);
-    context.ask(context.self(), drop, TIMEOUT_MILLIS, (answer, then) -> {
+    context.ask(context.self(), drop, HintedHandoff.TIMEOUT_MILLIS, (answer, then) -> {
       if (answer instanceof StoreAnswer.Confirmed dropped && dropped.holds()) {
         then.announce(event(why));
       }

@@ -23,7 +23,6 @@ import java.util.Optional;
  * of the key, and is dropped when all of them have it. It is not known which of them replaced the owner.
  */
 final class Delivery {
-  private static final long TIMEOUT_MILLIS = 1_000;
   private static final long FIRST_WAIT_MILLIS = 500;
   private static final long LONGEST_WAIT_MILLIS = 8_000;
   /** Requests wait while an event loop handles a batch. */
@@ -77,7 +76,7 @@ final class Delivery {
       return;
     }
     isBusy = true;
-    context.ask(context.self(), new HintStep.ListKept(owner, after, window.size()), TIMEOUT_MILLIS, this::onListed);
+    context.ask(context.self(), new HintStep.ListKept(owner, after, window.size()), Transfer.TIMEOUT_MILLIS, this::onListed);
   }
 
   private void onListed(StoreAnswer answer, TaskContext context) {
@@ -109,7 +108,7 @@ final class Delivery {
         context.announce(Effect.Event.HINT_REPLAYED);
         var drop = new HintStep.Drop(owner, item.pending.key(), item.pending.hint().record(),
             HintStep.Why.DELIVERED);
-        context.ask(context.self(), drop, TIMEOUT_MILLIS, (dropped, then) -> {});
+        context.ask(context.self(), drop, Transfer.TIMEOUT_MILLIS, (dropped, then) -> {});
       } else {
         all = false;
       }

@@ -27,7 +27,8 @@ import java.util.function.ToIntFunction;
  */
 public final class HintedHandoff implements BackgroundTask {
   private static final long LOOK_EVERY_MILLIS = 1_000;
-  private static final long TIMEOUT_MILLIS = 2_000;
+  /** For a step on the hints of all owners. */
+  static final long TIMEOUT_MILLIS = 2_000;
   /** The shortest time between two such reports to an owner. */
   private static final long REPORT_EVERY_MILLIS = 30_000;
 

@@ -151,6 +151,9 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * @param isContended whether plain writes of the key make batches fail
    */
   record Locked(StoreAnswer answer, List<Long> batches, boolean isContended) implements StoreAnswer {
+    /** How long a key counts as contended, at its replica and at a coordinator. */
+    public static final long CONTENDED_MILLIS = 3_000;
+
     @Override
     public StoreAnswer content() {
       return answer.content();

@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 public final class SyncTimes {
 
   /** A spinning disk needs about 10 ms. */
-  private static final long SLOW_NANOS = 50_000_000;
+  public static final long SLOW_NANOS = 50_000_000;
   private static final int SLOW_IN_A_ROW = 3;
   private static final long HUNG_NANOS = 3_000_000_000L;
 

@@ -42,7 +42,6 @@ public final class KeySearch {
   static final String HOW_TO_LOG_IN = "Give this node the password of an administrator, in REDISCLI_AUTH (with --user,"
       + " unless it is default) or in torc.requirepass";
   private static final Logger LOG = LoggerFactory.getLogger(KeySearch.class);
-  private static final int PROBE_MILLIS = 1_000;
   private static final int LOGIN_MILLIS = 5_000;
 
   private final RefusalLog warnings = new RefusalLog(LOG);
@@ -143,8 +142,8 @@ public final class KeySearch {
    * key.
    */
   public void tell(Address node, byte[] message) throws IOException {
-    if (call.askOpenly(node, stateRequest(), PROBE_MILLIS).flatMap(Demand::in).isEmpty()) {
-      call.askOpenly(node, message, PROBE_MILLIS);
+    if (call.askOpenly(node, stateRequest(), PeerCall.PROBE_MILLIS).flatMap(Demand::in).isEmpty()) {
+      call.askOpenly(node, message, PeerCall.PROBE_MILLIS);
       return;
     }
     try {
@@ -173,7 +172,7 @@ public final class KeySearch {
 
   private Found ask(Address node, boolean isMember) {
     try {
-      var answer = call.askOpenly(node, stateRequest(), PROBE_MILLIS);
+      var answer = call.askOpenly(node, stateRequest(), PeerCall.PROBE_MILLIS);
       var demand = answer.flatMap(Demand::in);
       if (demand.isEmpty()) {
         return answer.map(state -> withoutDemand(node, state)).orElse(Found.SILENT);

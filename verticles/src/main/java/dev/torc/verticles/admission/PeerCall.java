@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
  * result is empty if the other node closes the connection instead of an answer.
  */
 public final class PeerCall {
-  private static final int CONNECT_MILLIS = 1_000;
+  /** A node that neither connects nor answers a first question in this time counts as silent. */
+  public static final int PROBE_MILLIS = 1_000;
   /** The longest answer has some hundred bytes for each member, and the users. */
   private static final int LONGEST = 16 << 20;
   private static final int PIECE = 64 << 10;
@@ -130,7 +131,7 @@ public final class PeerCall {
       if (settings.source().isPresent()) {
         plain.bind(new InetSocketAddress(settings.source().get(), 0));
       }
-      plain.connect(new InetSocketAddress(node.host(), node.port()), CONNECT_MILLIS);
+      plain.connect(new InetSocketAddress(node.host(), node.port()), PROBE_MILLIS);
       plain.setSoTimeout(timeoutMillis);
       plain.setTcpNoDelay(true);
       return talk.over(settings.tls().connect(plain, isSecure));

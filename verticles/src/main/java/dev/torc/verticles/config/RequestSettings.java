@@ -1,5 +1,6 @@
 package dev.torc.verticles.config;
 
+import dev.torc.protocol.command.parse.data.KvOptions;
 import dev.torc.verticles.config.file.Settings;
 
 /**
@@ -13,14 +14,13 @@ import dev.torc.verticles.config.file.Settings;
  */
 public record RequestSettings(long timeoutMillis, long maxTimeoutMillis, long speculateAfterMillis, int maxInFlight,
     long scriptMillis) {
-  private static final long LONGEST_MILLIS = 600_000;
 
   public RequestSettings {
-    Allowed.millis("torc.request.timeout", timeoutMillis, 10, LONGEST_MILLIS);
-    Allowed.millis("torc.request.max-timeout", maxTimeoutMillis, timeoutMillis, LONGEST_MILLIS);
+    Allowed.millis("torc.request.timeout", timeoutMillis, 10, KvOptions.MOST_TIMEOUT_MILLIS);
+    Allowed.millis("torc.request.max-timeout", maxTimeoutMillis, timeoutMillis, KvOptions.MOST_TIMEOUT_MILLIS);
     Allowed.millis("torc.request.speculate-after", speculateAfterMillis, 0, timeoutMillis);
     Allowed.count("torc.request.max-in-flight", maxInFlight, 1, 10_000_000);
-    Allowed.millis("torc.request.script-timeout", scriptMillis, 10, LONGEST_MILLIS);
+    Allowed.millis("torc.request.script-timeout", scriptMillis, 10, KvOptions.MOST_TIMEOUT_MILLIS);
   }
 
   static RequestSettings from(Settings settings) {

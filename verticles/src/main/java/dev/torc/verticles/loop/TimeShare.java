@@ -7,12 +7,11 @@ import java.util.function.LongSupplier;
 
 /**
  * Shares the time of an event loop among its connections. Each step of a command is short, but a pipeline may have a
- * thousand steps ready at once. After {@value #SLICE_MILLIS} ms of them, the connection pauses, and the event loop
+ * thousand steps ready at once. After {@link #SLICE_NANOS} of them, the connection pauses, and the event loop
  * serves its other sockets. The steps keep their order.
  */
 public final class TimeShare {
-  static final long SLICE_MILLIS = 20;
-  private static final long SLICE_NANOS = SLICE_MILLIS * 1_000_000;
+  static final long SLICE_NANOS = 20_000_000;
 
   private final LongSupplier nanos;
   private final Consumer<Runnable> afterOthers;

@@ -34,8 +34,7 @@ import org.slf4j.LoggerFactory;
 /** The questions of a start to other nodes, with the cluster key of the data directory. */
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
-  private static final int TIMEOUT_MILLIS = 1_000;
-  /** With TLS and the key, a question takes up to ten round trips. A silent node takes only {@link #TIMEOUT_MILLIS}. */
+  /** With TLS and the key, a question takes up to ten round trips. A silent node takes only the time of a probe. */
   private static final int ALL_MILLIS = 5_000;
   private static final int JOIN_MILLIS = 15_000;
 
@@ -98,7 +97,7 @@ public final class Inquiry {
 
   private Optional<Answer> ask(Address node) {
     try {
-      var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS);
+      var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), PeerCall.PROBE_MILLIS);
       if (answer.isEmpty()) {
         ending.add(node);
       }

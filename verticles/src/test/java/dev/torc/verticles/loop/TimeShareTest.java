@@ -9,6 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TimeShareTest {
+  private static final long SLICE_MILLIS = TimeShare.SLICE_NANOS / 1_000_000;
+
   private final List<String> events = new ArrayList<>();
   private final Deque<Runnable> timers = new ArrayDeque<>();
   private long nanos;
@@ -23,7 +25,7 @@ class TimeShareTest {
 
   @Test
   void stepsBehindASliceWaitForOtherClientsAndKeepTheirOrder() {
-    List.of("a", "b", "c", "d", "e").forEach(name -> submit(name, TimeShare.SLICE_MILLIS / 2));
+    List.of("a", "b", "c", "d", "e").forEach(name -> submit(name, SLICE_MILLIS / 2));
     assertThat(events).containsExactly("a", "b");
     timers.poll().run();
     submit("f", 0);
@@ -35,7 +37,7 @@ class TimeShareTest {
 
   @Test
   void stepsInsideOneStepCountToo() {
-    time.submit(() -> List.of("a", "b").forEach(name -> submit(name, TimeShare.SLICE_MILLIS)));
+    time.submit(() -> List.of("a", "b").forEach(name -> submit(name, SLICE_MILLIS)));
     assertThat(events).containsExactly("a");
     assertThat(timers).hasSize(1);
   }
@@ -43,8 +45,8 @@ class TimeShareTest {
   @Test
   void aConnectionThatRestsNeverPauses() {
     for (int i = 0; i < 10; i++) {
-      submit("step", TimeShare.SLICE_MILLIS / 2);
-      nanos += 2 * TimeShare.SLICE_MILLIS * 1_000_000;
+      submit("step", SLICE_MILLIS / 2);
+      nanos += 2 * SLICE_MILLIS * 1_000_000;
     }
     assertThat(timers).isEmpty();
   }

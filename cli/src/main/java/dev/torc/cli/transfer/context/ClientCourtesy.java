@@ -14,7 +14,6 @@ import java.util.regex.Pattern;
  */
 public final class ClientCourtesy implements AutoCloseable {
   public static final int TIMES_SMALLER = 10;
-  private static final int TIMEOUT_MILLIS = 5_000;
   private static final long EACH_MILLIS = 500;
   /** Clients count as active until so many answers in a row have shown none. */
   private static final int QUIET_ANSWERS = 10;
@@ -38,7 +37,7 @@ public final class ClientCourtesy implements AutoCloseable {
     do {
       try {
         if (nodes.isEmpty()) {
-          nodes.addAll(seed.ask().queries(TIMEOUT_MILLIS, seed.login()).values());
+          nodes.addAll(seed.ask().queries(NodeQuery.ANSWER_MILLIS, seed.login()).values());
         }
         quiet = hasActive(nodes.remove().text(List.of("CLIENT", "LIST"))) ? 0 : Math.min(QUIET_ANSWERS, quiet + 1);
       } catch (IOException | StartException unknown) {

@@ -32,7 +32,6 @@ import java.util.stream.IntStream;
 public final class ClusterAccess implements AutoCloseable {
   /** The name of its connections. */
   static final String NAME = "torc-transfer";
-  private static final int TIMEOUT_MILLIS = 5_000;
 
   private final NodeQuery seed;
   private final TorcOptions options;
@@ -41,7 +40,7 @@ public final class ClusterAccess implements AutoCloseable {
   private final int maxKeyBytes;
 
   public static ClusterAccess of(AskedNode node) {
-    return node.answer(TIMEOUT_MILLIS, query -> {
+    return node.answer(NodeQuery.ANSWER_MILLIS, query -> {
       query.ask();
       return new ClusterAccess(query);
     });

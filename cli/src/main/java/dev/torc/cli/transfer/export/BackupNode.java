@@ -24,7 +24,6 @@ import java.util.Map;
 /** A backup that is restored into one temporary node in this process, so that commands can read it. */
 public final class BackupNode implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
-  private static final int TIMEOUT_MILLIS = 5_000;
 
   private final Path directory;
   private final int[] ports;
@@ -69,7 +68,7 @@ public final class BackupNode implements AutoCloseable {
 
   /** @param login of a user of the backup */
   ClusterAccess access(Login login) {
-    return new ClusterAccess(new NodeQuery(HOST, ports[0], TIMEOUT_MILLIS, new Login(login.user(), login.password())));
+    return new ClusterAccess(new NodeQuery(HOST, ports[0], NodeQuery.ANSWER_MILLIS, new Login(login.user(), login.password())));
   }
 
   /** Writes the selected keys into files, which outlast this node. */

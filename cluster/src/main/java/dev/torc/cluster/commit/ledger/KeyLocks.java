@@ -33,7 +33,6 @@ public final class KeyLocks {
    */
   static final List<Long> UNKNOWN = List.of(0L, 0L);
 
-  private static final long CONTENDED_MILLIS = 3_000;
   private static final int MOST_CONTENDED = 1_024;
 
   /** Immutable. Several batches hold a key only if all of them just read it, at one fingerprint. */
@@ -210,7 +209,7 @@ public final class KeyLocks {
   /** Batches fail again and again, because the key changes before their vote. */
   void onContended(Key key, Moment now) {
     if (contended.size() < MOST_CONTENDED || contended.containsKey(key)) {
-      contended.put(key, now.steadyMillis() + CONTENDED_MILLIS);
+      contended.put(key, now.steadyMillis() + StoreAnswer.Locked.CONTENDED_MILLIS);
     }
   }
 

@@ -9,6 +9,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.requirement.Requirement;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -27,7 +28,6 @@ import java.util.SequencedMap;
  * only the last one is performed, and answers for all.
  */
 public final class ContendedWrites {
-  private static final long CONTENDED_MILLIS = 3_000;
   private static final int MOST_KEYS = 4_096;
 
   private record Waiting(Request.Write write, ReplyTarget target) {}
@@ -37,7 +37,7 @@ public final class ContendedWrites {
   private final Map<Key, Line> lines = new LinkedHashMap<>();
 
   public void onContended(Key key, Moment now) {
-    contended.putLast(key, now.steadyMillis() + CONTENDED_MILLIS);
+    contended.putLast(key, now.steadyMillis() + StoreAnswer.Locked.CONTENDED_MILLIS);
     if (contended.size() > MOST_KEYS) {
       contended.pollFirstEntry();
     }

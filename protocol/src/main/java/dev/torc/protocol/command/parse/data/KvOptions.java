@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  */
 public final class KvOptions {
   public static final int MOST_REPLICAS = 16;
-  private static final long MOST_TIMEOUT_MILLIS = 600_000;
+  public static final long MOST_TIMEOUT_MILLIS = 600_000;
   private static final long MOST_STALE_MILLIS = 3_600_000;
 
   /** All options except EX and similar ones, which {@link ExpiryOption} parses. */
