@@ -75,7 +75,7 @@ public sealed interface StoreStep
   }
 
   /** A step on one key, and possibly on elements of its collection. */
-  sealed interface OnKey extends StoreStep permits Fetch, Put, Merge, Commit, Confirm, LendStep, LoanStep {
+  sealed interface OnKey extends StoreStep permits Fetch, Put, Merging, Confirm, LendStep, LoanStep {
     Key key();
 
     /** The ids of the elements that the step needs, none twice. */
@@ -556,27 +556,37 @@ public sealed interface StoreStep
     }
   }
 
+  /** A step that merges a record into that of the replica. */
+  sealed interface Merging extends OnKey {
+    StoredRecord incoming();
+
+    @Override
+    default List<Bytes> elements() {
+      return ids(incoming().elements(), Element::id);
+    }
+
+    @Override
+    default boolean isEnough(StoredRecord outline) {
+      return replacesOmitted(incoming(), outline);
+    }
+
+    @Override
+    default boolean isEnough(Bytes id, StoredRecord outline) {
+      return replacesOmitted(incoming().element(id), outline);
+    }
+
+    @Override
+    default long valueBytes() {
+      return incoming().heldBytes();
+    }
+  }
+
   /** Merges the whole record of another replica. */
-  record Merge(Key key, StoredRecord incoming) implements OnKey {
+  record Merge(Key key, StoredRecord incoming) implements Merging {
     private static final StoreAnswer OF_NEW_KEY = new StoreAnswer.Merged(Before.NOTHING);
 
     public Merge {
       Outlines.requireWhole(incoming);
-    }
-
-    @Override
-    public List<Bytes> elements() {
-      return ids(incoming.elements(), Element::id);
-    }
-
-    @Override
-    public boolean isEnough(StoredRecord outline) {
-      return replacesOmitted(incoming, outline);
-    }
-
-    @Override
-    public boolean isEnough(Bytes id, StoredRecord outline) {
-      return replacesOmitted(incoming.element(id), outline);
     }
 
     @Override
@@ -612,34 +622,14 @@ public sealed interface StoreStep
     public boolean storesValue() {
       return !ReapStep.isDeleted(incoming);
     }
-
-    @Override
-    public long valueBytes() {
-      return incoming.heldBytes();
-    }
   }
 
   /**
    * Merges the writes of a committed batch into a node's own store. A nearly full disk does not refuse it, because the
    * replica has voted for the batch.
    */
-  record Commit(Key key, StoredRecord incoming) implements OnKey {
+  record Commit(Key key, StoredRecord incoming) implements Merging {
     private static final StoreAnswer MERGED = new StoreAnswer.Merged(Before.NOTHING);
-
-    @Override
-    public List<Bytes> elements() {
-      return ids(incoming.elements(), Element::id);
-    }
-
-    @Override
-    public boolean isEnough(StoredRecord outline) {
-      return replacesOmitted(incoming, outline);
-    }
-
-    @Override
-    public boolean isEnough(Bytes id, StoredRecord outline) {
-      return replacesOmitted(incoming.element(id), outline);
-    }
 
     @Override
     public List<StoreStep> pieces() {
@@ -651,11 +641,6 @@ public sealed interface StoreStep
       at.clock().fold(incoming.version().greatestHlc(), at.now());
       var merged = current.merge(incoming);
       return new Applied(merged.equals(current) ? current : merged, MERGED);
-    }
-
-    @Override
-    public long valueBytes() {
-      return incoming.heldBytes();
     }
   }
 

@@ -59,10 +59,6 @@ public final class ByteReader {
     return position;
   }
 
-  public void returnTo(int earlier) {
-    position = earlier;
-  }
-
   /** The next byte, without moving on. */
   public int peek() {
     int next = u8();

@@ -5,6 +5,7 @@ import dev.torc.script.code.SyntaxError;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.machine.Closure;
 import dev.torc.script.machine.LuaError;
+import dev.torc.script.machine.Machine;
 import dev.torc.script.machine.NativeFunction;
 import dev.torc.script.machine.Operators;
 import dev.torc.script.value.Identified;
@@ -80,10 +81,6 @@ final class BaseLibrary {
     throw new LuaError(value);
   }
 
-  private static Object first(Object result) {
-    return result instanceof Object[] all ? all.length == 0 ? null : all[0] : result;
-  }
-
   static Object[] withFirst(Object first, Object result) {
     if (!(result instanceof Object[] all)) {
       return new Object[] {first, result};
@@ -124,7 +121,7 @@ final class BaseLibrary {
     Object value = first.value();
     for (int i = 0; i < MAX_HANDLER_ERRORS; i++) {
       try {
-        return first(in.machine().callProtected(in.at(2), value));
+        return Machine.first(in.machine().callProtected(in.at(2), value));
       } catch (LuaError next) {
         value = next.value();
       }
@@ -264,7 +261,7 @@ final class BaseLibrary {
     var text = new TextBuilder(in.memory());
     try {
       while (true) {
-        Object part = first(in.machine().callProtected(reader));
+        Object part = Machine.first(in.machine().callProtected(reader));
         if (part == null || part instanceof LuaString string && string.size() == 0) {
           return compile(in, text.build(), name);
         }

@@ -111,7 +111,7 @@ final class StringFormat {
   }
 
   /** As C converts a number to 64 bits without a sign. */
-  private static long toUnsigned(double number) {
+  static long toUnsigned(double number) {
     return number < 0x1p63 ? Arguments.toInteger(number) : Arguments.toInteger(number - 0x1p63) ^ Long.MIN_VALUE;
   }
 

@@ -126,7 +126,7 @@ final class StructLibrary {
       }
       switch (layout.option) {
         case 'b', 'B', 'h', 'H', 'l', 'L', 'T', 'i', 'I' ->
-          addInteger(result, layout, toBits(in.number(argument++)), (int) layout.size);
+          addInteger(result, layout, StringFormat.toUnsigned(in.number(argument++)), (int) layout.size);
         case 'x' -> result.add(0);
         case 'f' -> addInteger(result, layout, Float.floatToRawIntBits((float) in.number(argument++)), 4);
         case 'd' -> addInteger(result, layout, Double.doubleToRawLongBits(in.number(argument++)), 8);
@@ -145,10 +145,6 @@ final class StructLibrary {
       }
     }
     return result.build();
-  }
-
-  private static long toBits(double number) {
-    return number < 0x1p63 ? Arguments.toInteger(number) : Arguments.toInteger(number - 0x1p63) ^ Long.MIN_VALUE;
   }
 
   private static void addInteger(TextBuilder result, Layout layout, long bits, int size) {

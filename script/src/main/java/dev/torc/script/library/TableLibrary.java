@@ -30,7 +30,7 @@ final class TableLibrary {
         .build();
   }
 
-  private static void put(Arguments in, LuaTable table, int index, Object value) {
+  static void put(Arguments in, LuaTable table, int index, Object value) {
     if (table.isReadOnly()) {
       throw in.fault("Attempt to modify a readonly table");
     }

@@ -38,10 +38,7 @@ final class TableSort {
   }
 
   private void set(int index, Object value) {
-    if (table.isReadOnly()) {
-      throw in.fault("Attempt to modify a readonly table");
-    }
-    table.put(index, value);
+    TableLibrary.put(in, table, index, value);
   }
 
   /** Swaps two values that were read before. */

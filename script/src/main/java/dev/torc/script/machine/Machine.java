@@ -143,7 +143,7 @@ public final class Machine {
     return first(call(function, arguments));
   }
 
-  static Object first(Object result) {
+  public static Object first(Object result) {
     return result instanceof Object[] all ? all.length == 0 ? null : all[0] : result;
   }
 

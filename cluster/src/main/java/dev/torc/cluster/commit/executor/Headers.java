@@ -35,11 +35,6 @@ final class Headers {
         keep, patience, draft.places, voters);
   }
 
-  /** How long the slowest commits have taken recently, with their round trips. */
-  long voteMillis() {
-    return voteMillis;
-  }
-
   /** A batch was committed within this time. */
   void onVoted(long millis, long bytes) {
     long usual = Math.min(millis - ByteTime.millis(bytes) / 4, 2 * voteMillis + LEAST_PATIENCE_MILLIS / 3);
