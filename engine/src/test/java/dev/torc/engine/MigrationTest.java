@@ -317,7 +317,8 @@ class MigrationTest {
 
   private List<Boolean> waits(Key key) {
     return IntStream.range(0, NODES)
-        .mapToObj(node -> at(node, new StoreStep.Look(key, Selected.NONE)).equals(StoreAnswer.Failed.UNSETTLED)).toList();
+        .mapToObj(node -> at(node, new StoreStep.Look(key, Selected.NONE)).equals(StoreAnswer.Failed.UNSETTLED))
+        .toList();
   }
 
   private List<String> values(Key key) {

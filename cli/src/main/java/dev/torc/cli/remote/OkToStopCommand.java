@@ -53,7 +53,8 @@ public final class OkToStopCommand implements Callable<Integer> {
   /** During a rolling restart, the node that is asked may itself be starting. */
   private Optional<String> harm() {
     try {
-      node.answer(NodeQuery.ANSWER_MILLIS, query -> query.text(List.of("KV.TOPOLOGY", "CANSTOP", String.join(",", names))));
+      node.answer(NodeQuery.ANSWER_MILLIS,
+          query -> query.text(List.of("KV.TOPOLOGY", "CANSTOP", String.join(",", names))));
       return Optional.empty();
     } catch (StartException refused) {
       if (refused.getMessage().startsWith(NOT_NOW) || (waits && refused.getCause() instanceof IOException)) {

@@ -529,7 +529,7 @@ public final class Coordinator {
 
   public boolean reachesMajority(Key key, Moment now) {
     var event = event(now);
-    return executor.place(key, event).hasMajority(event::isLive);
+    return event.place(key).hasMajority(event::isLive);
   }
 
   public List<Effect> onRoundDue(Moment now) {

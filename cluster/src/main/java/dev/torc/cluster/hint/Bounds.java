@@ -62,7 +62,8 @@ final class Bounds {
     }
     isBusy = true;
     from = excessBytes > 0 ? 0 : from;
-    context.ask(context.self(), new HintStep.ListOldest(from, window.size()), HintedHandoff.TIMEOUT_MILLIS, this::onListed);
+    context.ask(context.self(), new HintStep.ListOldest(from, window.size()), HintedHandoff.TIMEOUT_MILLIS,
+        this::onListed);
   }
 
   private void onListed(StoreAnswer answer, TaskContext context) {

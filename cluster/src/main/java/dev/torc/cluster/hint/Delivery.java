@@ -76,7 +76,8 @@ final class Delivery {
       return;
     }
     isBusy = true;
-    context.ask(context.self(), new HintStep.ListKept(owner, after, window.size()), Transfer.TIMEOUT_MILLIS, this::onListed);
+    context.ask(context.self(), new HintStep.ListKept(owner, after, window.size()), Transfer.TIMEOUT_MILLIS,
+        this::onListed);
   }
 
   private void onListed(StoreAnswer answer, TaskContext context) {

@@ -58,7 +58,8 @@ class DecisionsTest {
   void anOrdinaryWriteThatTheTransactionHasNotSeenStaysBesideItsWrite() {
     decisions.learn(committed(Format.SECOND).latest());
     var since = write(OLD, "since", new Dot(2, 150));
-    assertThat(values(locked(since, Format.SECOND).settled(OTHER, decisions))).containsExactlyInAnyOrder("new", "since");
+    assertThat(values(locked(since, Format.SECOND).settled(OTHER, decisions))).containsExactlyInAnyOrder("new",
+        "since");
   }
 
   @Test

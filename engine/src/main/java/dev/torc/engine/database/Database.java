@@ -57,7 +57,8 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private final SyncTimes syncs;
   private final Gate gate = new Gate();
   private final Reclaiming reclaiming = new Reclaiming(this);
-  private final UnsettledKeys formerStates = new FormerStates(this, cause -> damage().note("the states of acceptors", cause));
+  private final UnsettledKeys formerStates = new FormerStates(this,
+      cause -> damage().note("the states of acceptors", cause));
   private boolean isFailedByReading;
   private volatile int opening;
   private volatile int format;

@@ -11,9 +11,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Reads a shard's records outside database 0 when its summaries are new or damaged. Each collection gets its
- * count, and each key its entry in {@link OtherKeys}. Afterwards a missing row means that there is no element, so a new
- * collection needs no iterator.
+ * Reads a shard's records outside database 0 when its summaries are new or damaged. Each collection gets its count, and
+ * each key its entry in {@link OtherKeys}. Afterwards a missing row means that there is no element, so a new collection
+ * needs no iterator.
  */
 public final class Summarizing {
   private final Database database;

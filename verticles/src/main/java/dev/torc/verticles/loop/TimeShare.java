@@ -7,8 +7,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Shares the time of an event loop among its connections. Each step of a command is short, but a pipeline may have a
- * thousand steps ready at once. After {@link #SLICE_NANOS} of them, the connection pauses, and the event loop
- * serves its other sockets. The steps keep their order.
+ * thousand steps ready at once. After {@link #SLICE_NANOS} of them, the connection pauses, and the event loop serves
+ * its other sockets. The steps keep their order.
  */
 public final class TimeShare {
   static final long SLICE_NANOS = 20_000_000;

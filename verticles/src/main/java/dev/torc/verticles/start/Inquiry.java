@@ -97,7 +97,8 @@ public final class Inquiry {
 
   private Optional<Answer> ask(Address node) {
     try {
-      var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), PeerCall.PROBE_MILLIS);
+      var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(),
+          PeerCall.PROBE_MILLIS);
       if (answer.isEmpty()) {
         ending.add(node);
       }

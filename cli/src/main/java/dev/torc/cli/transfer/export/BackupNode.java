@@ -68,7 +68,8 @@ public final class BackupNode implements AutoCloseable {
 
   /** @param login of a user of the backup */
   ClusterAccess access(Login login) {
-    return new ClusterAccess(new NodeQuery(HOST, ports[0], NodeQuery.ANSWER_MILLIS, new Login(login.user(), login.password())));
+    return new ClusterAccess(
+        new NodeQuery(HOST, ports[0], NodeQuery.ANSWER_MILLIS, new Login(login.user(), login.password())));
   }
 
   /** Writes the selected keys into files, which outlast this node. */

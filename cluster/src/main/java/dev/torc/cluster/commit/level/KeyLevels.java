@@ -24,7 +24,8 @@ import java.util.function.Function;
  *
  * @param declared the keys that the request names
  */
-public record KeyLevels(ChosenLevels chosen, boolean onlyReads, List<Key> declared, Requirements requirements, Ring ring) {
+public record KeyLevels(ChosenLevels chosen, boolean onlyReads, List<Key> declared, Requirements requirements,
+    Ring ring) {
   public static KeyLevels of(Request.Execute request, EventContext context) {
     return new KeyLevels(request.levels(), request.onlyReads(), request.keys(), context.requirements(), context.ring());
   }

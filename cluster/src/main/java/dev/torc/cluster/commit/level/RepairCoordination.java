@@ -39,7 +39,7 @@ public final class RepairCoordination extends Coordination {
   private static final int MOST_RANGES = 512;
   private static final long MOST_BYTES = 16 << 20;
 
-  public final Key key;
+  final Key key;
   final long mostMillis;
 
   /** The replicas that take part, with the time of their last answer. */
@@ -61,7 +61,8 @@ public final class RepairCoordination extends Coordination {
   private long valueBytes;
 
   /** @param ended gets the replicas that now hold what each of them held; none if the repair has failed */
-  public RepairCoordination(Key key, List<NodeId> replicas, long timeoutMillis, BiConsumer<Set<NodeId>, EventContext> ended) {
+  public RepairCoordination(Key key, List<NodeId> replicas, long timeoutMillis,
+      BiConsumer<Set<NodeId>, EventContext> ended) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.key = key;
     this.chosen = replicas;
@@ -123,7 +124,7 @@ public final class RepairCoordination extends Coordination {
     awaited.forEach(replica -> context.ask(this, replica, step));
   }
 
-  public Set<NodeId> replicas() {
+  Set<NodeId> replicas() {
     return heard.keySet();
   }
 

@@ -32,7 +32,8 @@ public final class ExecutorWatch {
    *
    * @param limitMillis at least {@link #SILENT_MILLIS}
    */
-  public ExecutorWatch(Coordination request, Request.Execute sent, NodeId executor, long limitMillis, EventContext context) {
+  public ExecutorWatch(Coordination request, Request.Execute sent, NodeId executor, long limitMillis,
+      EventContext context) {
     this.anchor = sent.anchor();
     this.request = request;
     this.executor = executor;

@@ -34,7 +34,8 @@ public final class HandOverCoordination extends Coordination {
    * @param request as the next node gets it
    * @param mayBeApplied whether a batch of this node has it. Then only its result may reach the client's node
    */
-  public HandOverCoordination(Request.Execute request, NodeId next, Routes routes, boolean mayBeApplied, ReplyTarget target) {
+  public HandOverCoordination(Request.Execute request, NodeId next, Routes routes, boolean mayBeApplied,
+      ReplyTarget target) {
     super(target, 2 * request.leftMillis());
     this.request = request;
     this.next = next;

@@ -203,7 +203,7 @@ public final class Routes {
   }
 
   /** Another batch or write has been in the way of a batch of this node. */
-  void onConflict(Moment now) {
+  public void onConflict(Moment now) {
     rivalUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
   }
 
@@ -259,7 +259,7 @@ public final class Routes {
   }
 
   /** A batch with requests without a note has met a conflict. */
-  void onNearbyConflict(Moment now) {
+  public void onNearbyConflict(Moment now) {
     press(CONFLICT_PRESSURE, now);
   }
 

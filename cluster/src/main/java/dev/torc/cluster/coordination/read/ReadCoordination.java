@@ -58,8 +58,8 @@ import java.util.stream.IntStream;
  * towards R. Below a majority it counts if no other replica is left, unless it may have lost synced writes.
  *
  * <p>
- * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While a replica reports the key as
- * unsettled, the read begins again after a pause.
+ * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While a replica reports the key
+ * as unsettled, the read begins again after a pause.
  *
  * <p>
  * <b>Fallbacks</b> replace replicas that are down or silent, if the level allows it. They count only when no other
