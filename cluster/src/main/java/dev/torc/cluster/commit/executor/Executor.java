@@ -163,7 +163,7 @@ public final class Executor {
   }
 
   void tellReplicas(List<Key> keys, BatchStep step, EventContext context) {
-    BatchHeader.replicas(keys.stream().map(key -> context.place(key)).toList()).stream().filter(context::isLive)
+    BatchHeader.replicas(keys.stream().map(context::place).toList()).stream().filter(context::isLive)
         .forEach(replica -> context.tell(replica, step));
   }
 
@@ -509,7 +509,7 @@ public final class Executor {
   }
 
   private Draft draft(Round.Group<Execution> group, EventContext context) {
-    return new Draft(group, key -> context.place(key), context.self());
+    return new Draft(group, context::place, context.self());
   }
 
   /** Refuses the requests with a key that cannot reach its levels. The others have seen their writes, and run again. */

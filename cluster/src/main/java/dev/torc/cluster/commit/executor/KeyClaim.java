@@ -70,7 +70,7 @@ public final class KeyClaim extends Coordination {
   @Override
   public void start(EventContext context) {
     context.dropCalls(this);
-    places = claim.keys().stream().map(key -> context.place(key)).toList();
+    places = claim.keys().stream().map(context::place).toList();
     objecting.clear();
     hasMetLongWork = false;
     awaited.clear();
