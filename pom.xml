@@ -4,7 +4,7 @@
 
   <groupId>dev.torc</groupId>
   <artifactId>torc</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Torc</name>
   <description>A leaderless, durable key-value store that every Redis client can talk to.</description>
@@ -31,6 +31,9 @@
   </modules>
 
   <properties>
+    <!-- The version of Torc. After a change, run deploy/copy-version. -->
+    <revision>0.5.0</revision>
+
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>21</maven.compiler.release>
     <format.goal>validate</format.goal>
@@ -45,6 +48,8 @@
 
     <!-- With none, only the Debian package for amd64 is built, without an archive of classes. -->
     <other-packages.phase>package</other-packages.phase>
+    <!-- When cli lists its libraries and their licences. Only the packages need that. -->
+    <licences.phase>none</licences.phase>
     <!-- Whether a library gets no jars with sources and Javadoc. -->
     <library.skip>false</library.skip>
 
@@ -56,6 +61,8 @@
     <aws.version>2.59.7</aws.version>
     <hash4j.version>0.31.0</hash4j.version>
     <uplot.version>1.6.30</uplot.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <config.version>1.4.10</config.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -173,6 +180,16 @@
         <groupId>org.rocksdb</groupId>
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>
@@ -324,6 +341,13 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+          <configuration>
+            <archive>
+              <manifestEntries>
+                <Implementation-Version>${project.version}</Implementation-Version>
+              </manifestEntries>
+            </archive>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -370,6 +394,11 @@
             </filters>
             <transformers>
               <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                <manifestEntries>
+                  <Implementation-Version>${project.version}</Implementation-Version>
+                </manifestEntries>
+              </transformer>
             </transformers>
           </configuration>
           <executions>
@@ -420,6 +449,27 @@
         </executions>
       </plugin>
       <plugin>
+        <!-- mvn install takes this pom, which has the version in the place of the property revision. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <executions>
+          <execution>
+            <id>installed-pom</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+            <configuration>
+              <flattenMode>resolveCiFriendliesOnly</flattenMode>
+              <updatePomFile>true</updatePomFile>
+              <outputDirectory>${project.build.directory}</outputDirectory>
+              <flattenedPomFilename>installed.pom</flattenedPomFilename>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>net.revelc.code.formatter</groupId>
         <artifactId>formatter-maven-plugin</artifactId>
         <version>2.29.0</version>
@@ -457,6 +507,7 @@
       <properties>
         <tests.excluded>long</tests.excluded>
         <other-packages.phase>none</other-packages.phase>
+        <licences.phase>package</licences.phase>
         <library.skip>true</library.skip>
       </properties>
     </profile>
@@ -523,12 +574,13 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Ppackages package: what an administrator installs, in deploy/packages/target. It runs no tests. -->
+      <!-- mvn -Ppackages verify: what an administrator installs, in deploy/packages/target. It runs no tests. -->
       <id>packages</id>
       <modules>
         <module>deploy/packages</module>
       </modules>
       <properties>
+        <licences.phase>package</licences.phase>
         <skipTests>true</skipTests>
       </properties>
     </profile>

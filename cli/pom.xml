@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.torc</groupId>
     <artifactId>torc</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>torc-cli</artifactId>
   <name>Torc: cli</name>
@@ -37,6 +37,12 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <!-- For torc certificates. It is not on the class path of torc.jar: see CertificateLibrary. -->
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>dev.torc</groupId>
@@ -81,7 +87,6 @@
                 </manifest>
                 <manifestEntries>
                   <Main-Class>dev.torc.cli.Main</Main-Class>
-                  <Implementation-Version>${project.version}</Implementation-Version>
                   <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                 </manifestEntries>
               </archive>
@@ -123,6 +128,19 @@
             </configuration>
           </execution>
           <execution>
+            <id>certificates</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeGroupIds>org.bouncycastle</includeGroupIds>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <outputDirectory>${program.directory}/lib/certificates</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
@@ -130,6 +148,56 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${program.directory}/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- The packages, and some tests and benchmarks, take all jars of lib. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${program.directory}/lib</directory>
+                  <includes>
+                    <include>torc-*.jar</include>
+                  </includes>
+                  <excludes>
+                    <exclude>torc-*-${project.version}.jar</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- Version 2.9 needs Maven 3.9. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>license-maven-plugin</artifactId>
+        <version>2.7.1</version>
+        <executions>
+          <execution>
+            <id>licences</id>
+            <phase>${licences.phase}</phase>
+            <goals>
+              <goal>add-third-party</goal>
+            </goals>
+            <configuration>
+              <includedScopes>compile,provided,runtime</includedScopes>
+              <excludedGroups>dev.torc</excludedGroups>
+              <failOnMissing>true</failOnMissing>
+              <force>true</force>
+              <outputDirectory>${project.build.directory}/licences</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.torc</groupId>
     <artifactId>torc</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>torc-commands</artifactId>
   <name>Torc: commands</name>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.torc</groupId>
     <artifactId>torc</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>torc-compat-tests</artifactId>
   <name>Torc: compat-tests</name>
@@ -52,6 +52,11 @@
     <dependency>
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-lettuce</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

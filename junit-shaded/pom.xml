@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.torc</groupId>
     <artifactId>torc</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>torc-junit-shaded</artifactId>
   <name>Torc: junit-shaded</name>
@@ -33,6 +33,10 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe</groupId>

@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.torc</groupId>
     <artifactId>torc</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>torc-packages</artifactId>
@@ -17,6 +17,8 @@
     <home>${project.build.directory}/torc</home>
     <!-- The same for arm64. It has no Java, because jlink needs a JDK of that kind. -->
     <home.arm64>${project.build.directory}/torc-arm64</home.arm64>
+    <!-- What a release consists of. A build first deletes those of an earlier one, which may have another version. -->
+    <package.files>torc*.deb,torc*.tar,torc*.tar.gz,torc*.tgz,THIRD-PARTY.txt</package.files>
     <!-- The archive of classes is valid while the files have this time. All packages keep it. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- What Torc and its libraries use, TLS, and the tools jcmd and jfr. -->
@@ -62,6 +64,9 @@
             <configuration>
               <target>
                 <delete dir="${home}"/>
+                <delete>
+                  <fileset dir="${project.build.directory}" includes="SHA256SUMS,${package.files}" erroronmissingdir="false"/>
+                </delete>
                 <!-- Jib requires the classes of this module, which has none. -->
                 <mkdir dir="${project.build.outputDirectory}"/>
                 <copy todir="${home}" file="../../verticles/target/torc.jar"/>
@@ -82,6 +87,11 @@
                 <chmod file="${home}/bin/torc" perm="755"/>
                 <copy todir="${home}/completion" file="src/_torc"/>
                 <copy todir="${home}" file="../../LICENSE"/>
+                <concat destfile="${home}/THIRD-PARTY.txt" encoding="UTF-8">
+                  <fileset dir="../../cli/target/licences" includes="THIRD-PARTY.txt"/>
+                  <fileset dir="src" includes="other-parts.txt"/>
+                </concat>
+                <replace file="${home}/THIRD-PARTY.txt" encoding="UTF-8" token="{profiler}" value="${async-profiler.version}"/>
                 <!-- The manual, and the files of deploy to which it links. They keep their places, so the links work. -->
                 <copy todir="${home}">
                   <fileset dir="../.." includes="README.md,CHANGELOG.md,SECURITY.md,docs/**,deploy/alerts.yml,deploy/grafana-dashboard.json,deploy/kubernetes.yaml"/>
@@ -135,6 +145,25 @@
                 </zip>
                 <chmod file="${home.arm64}/bin/torc" perm="755"/>
                 <echo level="info" message="Writing the packages into ${project.build.directory}"/>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <id>chart-and-checksums</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <tar destfile="${project.build.directory}/torc-${project.version}.tgz" compression="gzip">
+                  <tarfileset dir="../helm" prefix="torc" includes="**/*.*" excludes=".helmignore"/>
+                </tar>
+                <copy todir="${project.build.directory}" file="${home}/THIRD-PARTY.txt"/>
+                <apply executable="sha256sum" dir="${project.build.directory}" relative="true" parallel="true"
+                    failonerror="true" logError="true" output="${project.build.directory}/SHA256SUMS">
+                  <fileset dir="${project.build.directory}" includes="${package.files}"/>
+                </apply>
               </target>
             </configuration>
           </execution>

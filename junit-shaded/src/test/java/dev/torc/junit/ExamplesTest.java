@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExamplesTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final String VERSION = System.getProperty("torc.version");
+  private static final String POM = "target/installed.pom";
   private static final List<String> MODULES = List.of("protocol", "script", "commands", "cluster", "engine", "client",
       "verticles", "junit", "client-shaded", "junit-shaded");
 
@@ -81,13 +82,13 @@ class ExamplesTest {
 
   private Path repository() throws IOException {
     var repository = directory.resolve("repository");
-    install(repository, "torc", HOME.resolve("pom.xml"), ".pom");
+    install(repository, "torc", HOME.resolve(POM), ".pom");
     for (var module : MODULES) {
       var artifact = "torc-" + module;
       boolean isServer = module.equals("verticles");
       var ending = isServer ? "-embedded.jar" : ".jar";
       var jar = artifact + "-" + VERSION + ending;
-      install(repository, artifact, HOME.resolve(module).resolve("pom.xml"), ".pom");
+      install(repository, artifact, HOME.resolve(module).resolve(POM), ".pom");
       install(repository, artifact, HOME.resolve(module).resolve("target").resolve(jar), ending);
     }
     return repository;
