@@ -65,8 +65,11 @@ final class CertificatesCommand implements Callable<Integer> {
   private List<String> hosts = List.of();
 
   @Override
-  public Integer call() throws GeneralSecurityException {
+  public Integer call() throws GeneralSecurityException, IOException, InterruptedException {
     check();
+    if (!CertificateLibrary.isOnClassPath()) {
+      return CertificateLibrary.run(spec.root().commandLine().getParseResult().originalArgs());
+    }
     try {
       Files.createDirectories(directory);
       var authority = authority();

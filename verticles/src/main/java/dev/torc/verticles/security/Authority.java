@@ -1,9 +1,9 @@
 package dev.torc.verticles.security;
 
-import io.netty.util.NetUtil;
-import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -12,26 +12,43 @@ import java.security.MessageDigest;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.List;
+import java.util.Date;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DERUTF8String;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemWriter;
 
 /**
  * A certificate authority for one cluster, with elliptic keys (P-256). Its certificates are those of RFC 5280 with the
- * fields that TLS needs.
+ * fields that TLS needs. Bouncy Castle encodes them, and the JDK makes the keys and the signatures.
  */
 public final class Authority {
-  private static final byte[] ECDSA_SHA256 = Der.sequence(Der.oid("1.2.840.10045.4.3.2"));
-  private static final String SERVER = "1.3.6.1.5.5.7.3.1";
-  private static final String CLIENT = "1.3.6.1.5.5.7.3.2";
   private static final int SERIAL_BITS = 127;
   /** The clock of another machine may be behind. */
   private static final Duration EARLIER = Duration.ofDays(1);
@@ -64,11 +81,10 @@ public final class Authority {
   public static Authority create(String name, Duration validity, Instant now, SecureRandom random)
       throws GeneralSecurityException {
     var keys = keys(random);
-    var mayOnlySign = Der.bits(1, new byte[] {0x06});
-    var body = body(name(name), name(name), now, validity, keys.getPublic(), List.of(
-        extension("2.5.29.19", true, Der.sequence(Der.TRUE)),
-        extension("2.5.29.15", true, mayOnlySign),
-        extension("2.5.29.14", false, Der.octets(digest(keys.getPublic())))), random);
+    var body = body(name(name), name(name), now, validity, keys.getPublic(), random);
+    extend(body, Extension.basicConstraints, true, new BasicConstraints(true));
+    extend(body, Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+    extend(body, Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(digest(keys.getPublic())));
     return new Authority(signed(body, keys.getPrivate(), random), keys.getPrivate(), now, random);
   }
 
@@ -78,29 +94,29 @@ public final class Authority {
   }
 
   public Issued self() throws GeneralSecurityException {
-    return new Issued(Pem.text(certificate), pem(key));
+    return issued(certificate, key);
   }
 
   /** @param hosts names and IP addresses by which others reach the holder */
   public Issued issue(String name, Collection<String> hosts, Use use, Duration validity)
       throws GeneralSecurityException {
     var keys = keys(random);
-    var uses = switch (use) {
-      case NODE -> Der.sequence(Der.oid(SERVER), Der.oid(CLIENT));
-      case CLIENT -> Der.sequence(Der.oid(CLIENT));
-      case SERVER -> Der.sequence(Der.oid(SERVER));
-    };
-    var extensions = new ArrayList<>(List.of(
-        extension("2.5.29.15", true, Der.bits(7, new byte[] {(byte) 0x80})),
-        extension("2.5.29.37", false, uses),
-        extension("2.5.29.35", false, Der.sequence(Der.value(0x80, digest(certificate.getPublicKey()))))));
-    if (!hosts.isEmpty()) {
-      extensions.add(extension("2.5.29.17", false,
-          Der.sequence(hosts.stream().map(Authority::host).toArray(byte[][]::new))));
+    var issuer = new JcaX509CertificateHolder(certificate);
+    var body = body(name(name), issuer.getSubject(), now, validity, keys.getPublic(), random);
+    extend(body, Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+    extend(body, Extension.extendedKeyUsage, false, new ExtendedKeyUsage(switch (use) {
+      case NODE -> new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth};
+      case CLIENT -> new KeyPurposeId[] {KeyPurposeId.id_kp_clientAuth};
+      case SERVER -> new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth};
+    }));
+    if (SubjectKeyIdentifier.fromExtensions(issuer.getExtensions()) instanceof SubjectKeyIdentifier signer) {
+      extend(body, Extension.authorityKeyIdentifier, false, new AuthorityKeyIdentifier(signer.getKeyIdentifier()));
     }
-    var body = body(name(name), certificate.getSubjectX500Principal().getEncoded(), now, validity, keys.getPublic(),
-        extensions, random);
-    return new Issued(Pem.text(signed(body, key, random)), pem(keys.getPrivate()));
+    if (!hosts.isEmpty()) {
+      extend(body, Extension.subjectAlternativeName, false,
+          new GeneralNames(hosts.stream().map(Authority::host).toArray(GeneralName[]::new)));
+    }
+    return issued(signed(body, key, random), keys.getPrivate());
   }
 
   private static KeyPair keys(SecureRandom random) throws GeneralSecurityException {
@@ -109,46 +125,38 @@ public final class Authority {
     return generator.generateKeyPair();
   }
 
-  private static byte[] body(byte[] subject, byte[] issuer, Instant now, Duration validity, PublicKey holder,
-      List<byte[]> extensions, SecureRandom random) {
-    return Der.sequence(
-        Der.value(0xa0, Der.integer(BigInteger.TWO)),
-        Der.integer(new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE)),
-        ECDSA_SHA256,
-        issuer,
-        Der.sequence(Der.time(now.minus(EARLIER)), Der.time(now.plus(validity))),
-        subject,
-        holder.getEncoded(),
-        Der.value(0xa3, Der.sequence(extensions.toArray(byte[][]::new))));
+  private static X509v3CertificateBuilder body(X500Name subject, X500Name issuer, Instant now, Duration validity,
+      PublicKey holder, SecureRandom random) {
+    return new JcaX509v3CertificateBuilder(issuer, new BigInteger(SERIAL_BITS, random).add(BigInteger.ONE),
+        Date.from(now.minus(EARLIER)), Date.from(now.plus(validity)), subject, holder);
   }
 
-  private static X509Certificate signed(byte[] body, PrivateKey signer, SecureRandom random)
+  private static void extend(X509v3CertificateBuilder body, ASN1ObjectIdentifier extension, boolean isCritical,
+      ASN1Encodable value) {
+    try {
+      body.addExtension(extension, isCritical, value);
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+  }
+
+  private static X509Certificate signed(X509v3CertificateBuilder body, PrivateKey key, SecureRandom random)
       throws GeneralSecurityException {
-    var signature = Signature.getInstance("SHA256withECDSA");
-    signature.initSign(signer, random);
-    signature.update(body);
-    return parsed(Der.sequence(body, ECDSA_SHA256, Der.bits(0, signature.sign())));
+    try {
+      var signer = new JcaContentSignerBuilder("SHA256withECDSA").setSecureRandom(random).build(key);
+      return new JcaX509CertificateConverter().getCertificate(body.build(signer));
+    } catch (OperatorCreationException unfit) {
+      throw new IllegalArgumentException(
+          "the authority has a key of the kind " + key.getAlgorithm() + "; allowed: EC", unfit);
+    }
   }
 
-  private static X509Certificate parsed(byte[] certificate) throws CertificateException {
-    return (X509Certificate) CertificateFactory.getInstance("X.509")
-        .generateCertificate(new ByteArrayInputStream(certificate));
+  private static X500Name name(String commonName) {
+    return new X500NameBuilder().addRDN(BCStyle.CN, new DERUTF8String(commonName)).build();
   }
 
-  private static byte[] name(String commonName) {
-    return Der.sequence(Der.set(Der.sequence(Der.oid("2.5.4.3"), Der.text(commonName))));
-  }
-
-  private static byte[] host(String host) {
-    return NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host)
-        ? Der.value(0x87, NetUtil.createByteArrayFromIpAddressString(host))
-        : Der.value(0x82, host.getBytes(StandardCharsets.US_ASCII));
-  }
-
-  private static byte[] extension(String oid, boolean isCritical, byte[] value) {
-    return isCritical
-        ? Der.sequence(Der.oid(oid), Der.TRUE, Der.octets(value))
-        : Der.sequence(Der.oid(oid), Der.octets(value));
+  private static GeneralName host(String host) {
+    return new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host);
   }
 
   /** Names a key within certificates. */
@@ -157,7 +165,17 @@ public final class Authority {
     return Arrays.copyOf(whole, 20);
   }
 
-  private static String pem(PrivateKey key) {
-    return Pem.text("PRIVATE KEY", key.getEncoded());
+  private static Issued issued(X509Certificate certificate, PrivateKey key) throws GeneralSecurityException {
+    return new Issued(pem("CERTIFICATE", certificate.getEncoded()), pem("PRIVATE KEY", key.getEncoded()));
+  }
+
+  private static String pem(String kind, byte[] content) {
+    var text = new StringWriter();
+    try (var writer = new PemWriter(text)) {
+      writer.writeObject(new PemObject(kind, content));
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    return text.toString();
   }
 }

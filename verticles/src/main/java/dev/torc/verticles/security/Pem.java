@@ -1,9 +1,9 @@
 package dev.torc.verticles.security;
 
 import dev.torc.verticles.config.file.SavedText;
+import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -17,7 +17,6 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -25,6 +24,10 @@ import java.util.regex.Pattern;
 /**
  * Files in PEM, as openssl and certificate authorities write them. Text outside of the blocks is ignored. If a file
  * cannot be used, an {@link IllegalArgumentException} names it and the reason.
+ *
+ * <p>
+ * The JDK and Vert.x decode the blocks. Bouncy Castle would delay the start of a node, because Java checks the
+ * signatures of its jars.
  */
 final class Pem {
   private static final Pattern BLOCK = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----",
@@ -32,8 +35,6 @@ final class Pem {
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final List<String> KEY_KINDS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
   private static final long LONGEST = 1 << 20;
-  private static final int LINE = 64;
-  private static final int CONSTRUCTED_0 = 0xa0;
 
   private record Block(String kind, String body) {
     private byte[] content() {
@@ -42,15 +43,6 @@ final class Pem {
   }
 
   private Pem() {}
-
-  static String text(String kind, byte[] content) {
-    return "-----BEGIN " + kind + "-----\n"
-        + Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(content) + "\n-----END " + kind + "-----\n";
-  }
-
-  static String text(X509Certificate certificate) throws CertificateException {
-    return text(CERTIFICATE, certificate.getEncoded());
-  }
 
   static String read(Path file) {
     try {
@@ -104,12 +96,11 @@ final class Pem {
 
   private static PrivateKey key(Path file, Block block) {
     try {
-      var spec = new PKCS8EncodedKeySpec(switch (block.kind) {
-        case "RSA PRIVATE KEY" -> wrapped(Der.sequence(Der.oid("1.2.840.113549.1.1.1"), Der.NULL), block.content());
-        case "EC PRIVATE KEY" ->
-          wrapped(Der.sequence(Der.oid("1.2.840.10045.2.1"), curve(block.content())), block.content());
-        default -> block.content();
-      });
+      var spec = switch (block.kind) {
+        case "RSA PRIVATE KEY" -> PrivateKeyParser.getRSAKeySpec(block.content());
+        case "EC PRIVATE KEY" -> PrivateKeyParser.getECKeySpec(block.content());
+        default -> new PKCS8EncodedKeySpec(block.content());
+      };
       for (var kind : KEY_KINDS) {
         try {
           return KeyFactory.getInstance(kind).generatePrivate(spec);
@@ -117,41 +108,11 @@ final class Pem {
           // The next kind may fit.
         }
       }
-    } catch (IllegalArgumentException | IndexOutOfBoundsException damaged) {
+    } catch (RuntimeException damaged) {
       // The exception below names the file.
     }
     throw new IllegalArgumentException(
         file + " holds a damaged private key, or one that is neither RSA, EC nor Ed25519");
-  }
-
-  /** The form of PKCS #8, which names the kind of the key beside the key. */
-  private static byte[] wrapped(byte[] kind, byte[] key) {
-    return Der.sequence(Der.integer(BigInteger.ZERO), kind, Der.octets(key));
-  }
-
-  /** The name of the curve: the content of the part with tag 0, behind the version and the secret number. */
-  private static byte[] curve(byte[] key) {
-    int at = header(key, 0);
-    while (at < key.length) {
-      int content = header(key, at);
-      int end = content + length(key, at);
-      if ((key[at] & 0xff) == CONSTRUCTED_0) {
-        return Arrays.copyOfRange(key, content, end);
-      }
-      at = end;
-    }
-    throw new IllegalArgumentException("an EC key without its curve");
-  }
-
-  /** Where the content of the value at this place begins. */
-  private static int header(byte[] der, int at) {
-    return at + 2 + (der[at + 1] < 0 ? der[at + 1] & 0x7f : 0);
-  }
-
-  private static int length(byte[] der, int at) {
-    return der[at + 1] >= 0
-        ? der[at + 1]
-        : new BigInteger(1, Arrays.copyOfRange(der, at + 2, header(der, at))).intValueExact();
   }
 
   private static List<Block> blocks(Path file) {

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.security.interfaces.ECPrivateKey;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.nist.NISTNamedCurves;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +48,36 @@ class PemTest {
     assertThatThrownBy(() -> new Certificates(file(certificate + ".pem"),
         file(key.startsWith("rsa") ? "ec-traditional.pem" : "rsa.pem"), Optional.empty()))
         .hasMessageContaining("does not belong to");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"P-256,256", "P-384,384", "P-521,521"})
+  void aTraditionalKeyMayHaveEachCurveAndItsHighestBitSet(String curve, int bits) throws IOException {
+    var secret = BigInteger.TEN.setBit(bits - 1);
+    var encoded = new org.bouncycastle.asn1.sec.ECPrivateKey(bits, secret, NISTNamedCurves.getOID(curve)).getEncoded();
+    var key = (ECPrivateKey) Pem.key(Files.writeString(directory.resolve("key.pem"), "-----BEGIN EC PRIVATE KEY-----\n"
+        + Base64.getMimeEncoder().encodeToString(encoded) + "\n-----END EC PRIVATE KEY-----\n"));
+    assertThat(key.getS()).isEqualTo(secret);
+    assertThat(key.getParams().getOrder()).isEqualTo(NISTNamedCurves.getByName(curve).getN());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"EC", "RSA"})
+  void aKeyThatClaimsTwoGigabytesIsDamaged(String kind) throws IOException {
+    var file = Files.writeString(directory.resolve("key.pem"),
+        "-----BEGIN " + kind + " PRIVATE KEY-----\nMIR////wAgEB\n-----END " + kind + " PRIVATE KEY-----\n");
+    assertThatThrownBy(() -> Pem.key(file)).hasMessageContaining("key.pem holds a damaged private key");
+  }
+
+  /** The first authority has openssl's identifier of its key, and the second one has none. */
+  @ParameterizedTest
+  @ValueSource(strings = {"ec-authority.pem", "ec-certificate.pem"})
+  void anAuthorityOfAnotherProgramSignsCertificatesThatPeersAccept(String name) throws Exception {
+    var authority = file(name);
+    var issued = Authority.read(authority, file("ec-traditional.pem"), Instant.now(), new SecureRandom())
+        .issue("n1", List.of("localhost"), Authority.Use.NODE, Duration.ofDays(1));
+    var both = Files.writeString(directory.resolve("n1.pem"), issued.certificate() + issued.key());
+    assertThat(new Certificates(both, both, Optional.of(authority), CertificateUse.PEER).expiry()).isInTheFuture();
   }
 
   @ParameterizedTest
