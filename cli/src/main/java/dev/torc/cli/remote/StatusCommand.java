@@ -48,6 +48,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
     var repairs = Repairs.ask(view, node.login());
     out.print(RingTable.render(repairs.views(), node.login().tls().isPresent()));
+    RingTable.versions(repairs.views()).forEach(out::println);
     out.print(RoundTrips.render(repairs.views()));
     view.tolerance().forEach(out::println);
     repairs.lines().forEach(out::println);

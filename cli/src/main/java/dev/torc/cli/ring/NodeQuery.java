@@ -58,7 +58,7 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login, S
    */
   public RingView ask() throws IOException {
     try {
-      return RingView.parse(text(List.of("INFO", "torc")));
+      return RingView.parse(text(List.of("INFO", "torc", "server")));
     } catch (IllegalArgumentException wrong) {
       throw new IOException("the answer is not a node of Torc's: " + wrong.getMessage(), wrong);
     }

@@ -52,6 +52,7 @@ public final class RingJson {
         .put("cluster_port", node.clusterPort() > 0 ? node.clusterPort() : null)
         .put("tls_port", node.tlsPort() > 0 ? node.tlsPort() : null)
         .put("state", node.state())
+        .put("version", own.flatMap(RingView::version).orElse(null))
         .put("zone", node.zone())
         .put("data_center", node.dataCenter().equals("?") ? null : node.dataCenter())
         .put("share_percent", node.sharePercent())

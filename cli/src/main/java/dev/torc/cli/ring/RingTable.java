@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -58,6 +60,17 @@ public final class RingTable {
       table.append("Certificates are valid until: ").append(ends).append(".\n");
     }
     return table.toString();
+  }
+
+  /** One sentence for each version of Torc among the nodes that have answered. */
+  public static List<String> versions(List<RingView> views) {
+    var names = new TreeMap<String, TreeSet<String>>();
+    for (var view : views) {
+      view.version().ifPresent(version -> names.computeIfAbsent(version, first -> new TreeSet<>()).add(view.name()));
+    }
+    int all = views.getFirst().nodes().size();
+    return names.entrySet().stream().map(it -> "Torc " + it.getKey() + " runs on "
+        + (it.getValue().size() == all ? "all nodes" : String.join(", ", it.getValue())) + ".").toList();
   }
 
   static String align(List<List<String>> rows, int firstFigure, int lastFigure) {

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The ring as one node sees it: the torc section of its INFO.
+ * The ring as one node sees it: the sections torc and server of its INFO.
  *
  * @param ready whether the node serves requests
  * @param digest equal on nodes that agree on the ring
@@ -122,6 +122,11 @@ public record RingView(boolean ready, String digest, String name, String catchin
         Long.parseLong(said.getOrDefault("antientropy_interval_s", "10")),
         Integer.parseInt(said.getOrDefault("topology_slots_left", "0")), List.copyOf(advice), List.copyOf(warnings),
         List.copyOf(nodes), Map.copyOf(said));
+  }
+
+  /** The version of Torc that the node runs. */
+  Optional<String> version() {
+    return field("torc_version");
   }
 
   /** Of the newest backup at a target; -1 if none is known. */

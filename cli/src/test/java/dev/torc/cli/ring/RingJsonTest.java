@@ -25,7 +25,7 @@ class RingJsonTest {
         {"name": "n2", "id": "b", "address": "h:7002", "cluster_port": null, "tls_port": 6380, "state": "down",
          "zone": "y", "share_percent": 50.0, "keys": null, "disk_bytes": 2048, "uptime_seconds": null,
          "compared_seconds": null, "phi": 12.5, "suspected_by": ["n1", "n3"], "catching_up": null, "hints": 4,
-         "data_center": null, "sync_micros": null, "round_trips_micros": null,
+         "data_center": null, "sync_micros": null, "round_trips_micros": null, "version": null,
          "certificate_end": "1970-01-02T00:00:00Z"}"""));
     assertThat(status.getJsonArray("repairs")).containsExactly("n1 keeps 4 records for n2.");
     assertThat(status.getJsonArray("warnings")).containsExactly("a \"quoted\" text");

@@ -19,6 +19,18 @@ class RingViewTest {
       + "hints=7,compared_s=4,divergent=2,phi=12.5,suspected_by=n1|n3\r\n";
 
   @Test
+  void aVersionNamesItsNodesUnlessAllNodesHaveIt() {
+    var first = RingView.parse(INFO + "\ntorc_version:2.0.0");
+    var second = INFO + "\nnode_name:n2\ntorc_version:";
+
+    assertThat(RingTable.versions(List.of(first))).containsExactly("Torc 2.0.0 runs on n1.");
+    assertThat(RingTable.versions(List.of(first, RingView.parse(second + "1.0.0"))))
+        .containsExactly("Torc 1.0.0 runs on n2.", "Torc 2.0.0 runs on n1.");
+    assertThat(RingTable.versions(List.of(first, RingView.parse(second + "2.0.0"))))
+        .containsExactly("Torc 2.0.0 runs on all nodes.");
+  }
+
+  @Test
   void theSectionOfInfoIsAView() {
     assertThat(RingView.parse(INFO)).usingRecursiveComparison().ignoringFields("fields").isEqualTo(new RingView(true,
         "ab12", "n1", "no", 10, 0, List.of(), List.of(),
