@@ -100,6 +100,13 @@ class KubernetesTest {
   }
 
   @Test
+  void theChartTheExamplesAndTheManualHaveTheVersionOfTheBuild() throws Exception {
+    assertThat(container.get("image")).isEqualTo("torc:" + Packages.version());
+    var checked = Program.run(Packages.CHECKOUT.resolve("deploy/copy-version").toString(), "--check");
+    assertThat(checked.exit()).as(checked.text()).isZero();
+  }
+
+  @Test
   void eachVariableIsAKeyAndThePodsHaveThePortsOfTheNode() {
     var warnings = new ArrayList<String>();
     var node = node(warnings);

@@ -26,8 +26,10 @@ import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
-/** The packages that {@code mvn -Ppackages package} has built, installed in a clean directory. */
+/** The packages that {@code mvn -Ppackages verify} has built, installed in a clean directory. */
 @Tag("system")
 class PackagesTest {
   /** Where the header of a native library names the processor. */
@@ -36,23 +38,68 @@ class PackagesTest {
 
   @Test
   @Tag("long")
-  void theArchiveRunsAClusterWithItsOwnJavaAndClasses() throws IOException {
-    Program.assumeInstalled("redis-cli", "redis-tools");
-    var home = unpack(Packages.built("linux-x64.tar.gz"), Cluster.fresh("archive"));
-    var data = home.resolveSibling("data").toString();
-    int port = Ports.base(3);
+  void theArchiveRunsAClusterWithItsOwnJavaAndClasses(@TempDir Path outside) throws IOException {
+    var home = unpack(Packages.built("linux-x64.tar.gz"), outside);
+    var torc = home.resolve("bin/torc");
     try {
-      run(home, "up", "--detach", "--data", data, "--base-port", Integer.toString(port));
-      var tried = Program.run("bash", "-eux", "-c", firstCommands(home.resolve("bin/torc").toString(), port, 3));
-      assertThat(tried.exit()).as(tried.text()).isZero();
-      var process = Path.of("/proc", Files.readString(Path.of(data, "n1", "torc.pid")).strip());
+      assertStartsACluster(torc, outside);
+      var process = Path.of("/proc", Files.readString(outside.resolve("data/n1/torc.pid")).strip());
       assertThat(process.resolve("exe").toRealPath()).isEqualTo(home.resolve("runtime/bin/java"));
       assertThat(Files.readString(process.resolve("maps")))
           .containsPattern(Pattern.quote(home + "/torc.") + "(aot|jsa)");
+      assertThat(run(outside, torc, "certificates", "--out", "tls", "localhost")).contains("localhost-key.pem");
     } finally {
-      run(home, "down", "--data", data);
+      run(outside, torc, "down");
     }
-    assertThat(Program.run("rm", "-r", home.toString()).exit()).isZero();
+  }
+
+  /** The clone has the last commit, without the changes of the working tree. */
+  @Test
+  @Tag("long")
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void aCloneBuildsItselfAndRunsAClusterOutsideOfItsCheckout(@TempDir Path outside) throws IOException {
+    Program.assumeInstalled("git", "git");
+    run(outside, Path.of("git"), "clone", "--depth=1", Packages.CHECKOUT.toUri().toString(), "clone");
+    var torc = outside.resolve("clone/deploy/torc");
+    run(outside, torc, "--help");
+    try {
+      assertStartsACluster(torc, outside);
+    } finally {
+      run(outside, torc, "down");
+    }
+  }
+
+  private static void assertStartsACluster(Path torc, Path directory) throws IOException {
+    Program.assumeInstalled("redis-cli", "redis-tools");
+    int port = Ports.base(3);
+    run(directory, torc, "up", "--detach", "--base-port", "" + port);
+    run(directory, Path.of("bash"), "-eux", "-c", firstCommands(torc.toString(), port, 3));
+    assertThat(run(directory, torc, "--version")).startsWith("torc " + Packages.version() + " ");
+    assertThat(run(directory, torc, "status", "--port", "" + port)).contains("Torc " + Packages.version() + " runs on");
+  }
+
+  @Test
+  @Tag("long")
+  void eachPackageHasTheVersionAndAChecksum() throws IOException {
+    var names = Stream.of("torc-V-linux-x64.tar.gz", "torc-V-linux-arm64.tar.gz", "torc_V_amd64.deb",
+        "torc_V_arm64.deb", "torc-V-image-amd64.tar", "torc-V.tgz", "THIRD-PARTY.txt");
+    var version = Packages.version();
+    assertThat(run(Packages.built("SHA256SUMS").getParent(), Path.of("sha256sum"), "--check", "SHA256SUMS").lines())
+        .containsExactlyInAnyOrderElementsOf(names.map(name -> name.replace("V", version) + ": OK").toList());
+    assertThat(Program.run(Program.fetched("tools", "helm"), "template", Packages.built(".tgz").toString(), "--set",
+        "monitoring.enabled=true").text()).contains("image: torc:" + version, "alert: ");
+  }
+
+  @Test
+  void theListOfLicencesHasEachLibraryOfThePackages() throws IOException {
+    var list = Packages.built("THIRD-PARTY.txt");
+    var listed = Pattern.compile("\\([\\w.-]+:([\\w.-]+):").matcher(Files.readString(list)).results()
+        .map(library -> library.group(1)).toList();
+    var jars = Stream.of(list.resolveSibling("torc/lib").toFile().list()).filter(name -> name.endsWith(".jar"));
+    var own = "torc-[a-z]+-" + Pattern.quote(Packages.version() + ".jar");
+    assertThat(jars.filter(name -> !name.matches(own)).map(name -> name.replaceFirst("-\\d.*", ""))).isNotEmpty()
+        .isSubsetOf(listed);
+    assertThat(listed).contains("bcprov-jdk18on");
   }
 
   @Test
@@ -61,7 +108,7 @@ class PackagesTest {
     for (var archive : List.of("linux-x64.tar.gz", "linux-arm64.tar.gz")) {
       assertThat(Program.run("tar", "--list", "--file", Packages.built(archive).toString()).out()).contains(
           "/docs/reference/metrics.md", "/docs/operate/console.png", "/deploy/alerts.yml",
-          "/deploy/grafana-dashboard.json", "/lib/uplot-");
+          "/deploy/grafana-dashboard.json", "/lib/uplot-", "/THIRD-PARTY.txt");
     }
   }
 
@@ -233,15 +280,14 @@ class PackagesTest {
     return text;
   }
 
-  private static void assumeRoot() {
+  static void assumeRoot() {
     Requirement.check(Program.run("unshare", "--mount", "true").exit() == 0,
         "this process may not mount file systems; run the test as root");
   }
 
-  private static String run(Path home, String... arguments) {
-    var line = Stream.concat(Stream.of(home.resolve("bin/torc").toString()), Stream.of(arguments))
-        .toArray(String[]::new);
-    var ended = Program.run(List.of(line), Map.of("TORC_REQUEST_TIMEOUT", "10s"), new byte[0]);
+  private static String run(Path directory, Path program, String... arguments) {
+    var line = Stream.concat(Stream.of("env", "--chdir=" + directory, program.toString()), Stream.of(arguments));
+    var ended = Program.run(line.toList(), Map.of("TORC_REQUEST_TIMEOUT", "10s"), new byte[0], Packages.BUILD_LIMIT);
     assertThat(ended.exit()).as(ended.text()).isZero();
     return ended.out();
   }

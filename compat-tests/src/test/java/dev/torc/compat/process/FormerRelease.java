@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -59,10 +60,31 @@ public final class FormerRelease {
     }
   }
 
-  private static void unpack(String commit, Path directory) {
+  /** The package for amd64 as the commit's own build makes it, without an archive of classes. */
+  public static Path debianPackage(String commit) throws IOException {
+    var directory = Files.createDirectories(HOME.resolve("compat-tests/target/former-packages/" + commit));
+    var built = directory.resolve("torc.deb");
+    if (Files.notExists(built)) {
+      assumeCommit(commit);
+      assertDone(git("archive", "--output=" + directory.resolve("source.tar"), commit));
+      assertDone(Program.run(List.of("bash", "-eu", "-c", """
+          cd "$0"
+          tar -xf source.tar
+          mvn -B -q -Psystem -Dquick -DskipTests -Dformatter.skip -pl deploy/packages -am package
+          mv deploy/packages/target/torc_*_amd64.deb torc.deb
+          """, directory.toString()), Map.of(), new byte[0], Packages.BUILD_LIMIT));
+    }
+    return built;
+  }
+
+  private static void assumeCommit(String commit) {
     Program.assumeInstalled("git", "git");
     Requirement.check(git("cat-file", "-e", commit + "^{commit}").exit() == 0,
         "no commit " + commit + " in this checkout; get the whole history (git fetch --unshallow)");
+  }
+
+  private static void unpack(String commit, Path directory) {
+    assumeCommit(commit);
     var source = directory.resolve("source.tar");
     var words = new ArrayList<>(List.of("archive", "--output=" + source, commit));
     MODULES.stream().map(module -> module + "/src/main")
