@@ -30,9 +30,10 @@ import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Drops what this node holds of neighbouring slots that it has given to the same owners. First each owner compares its tree with this node's.
- * So an owner that has the same records costs one small message. Where the trees differ, the owner is asked for each
- * record, and gets those that it lacks. When all owners have a page of records on disk, this node drops them.
+ * Drops what this node holds of neighbouring slots that it has given to the same owners. First each owner compares its
+ * tree with this node's. So an owner that has the same records costs one small message. Where the trees differ, the
+ * owner is asked for each record, and gets those that it lacks. When all owners have a page of records on disk, this
+ * node drops them.
  *
  * <p>
  * If an owner cannot be reached, everything stays, and the slots are tried again later.

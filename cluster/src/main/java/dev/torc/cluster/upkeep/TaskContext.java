@@ -43,7 +43,9 @@ public interface TaskContext {
    */
   default boolean isIdle() { return true; }
 
-  /** How many chains of requests to these nodes a task runs at a time. Distance adds only waiting, so it allows more. */
+  /**
+   * How many chains of requests to these nodes a task runs at a time. Distance adds only waiting, so it allows more.
+   */
   default int atOnce(int whileIdle, List<NodeId> nodes) {
     return isIdle() ? whileIdle : (int) Math.min(whileIdle, 2 + farthestMillis(nodes) / 4);
   }

@@ -32,21 +32,21 @@ final class LeafScan {
     long valueBytes = 0;
     ScanPoint last = null;
     for (records.seek(digests.from()); records.isValid(); records.next()) {
-        var key = records.key();
-        var here = records.point();
-        if (!here.equals(last)
-            && (looks >= Digests.MAX_KEYS || bytes >= Digests.MAX_BYTES || valueBytes >= MAX_VALUE_BYTES)) {
-          return new TreeAnswer.Digested(keys, here);
-        }
-        last = here;
-        looks++;
-        bytes += key.bytes().size();
-        if (counts.of(key.bytes()) == digests.scope().replicas()) {
-          var value = records.value();
-          valueBytes += value.length;
-          keys.add(new TreeAnswer.Digest(key, RecordHash.of(key, RecordCodec.decode(value))));
-        }
+      var key = records.key();
+      var here = records.point();
+      if (!here.equals(last)
+          && (looks >= Digests.MAX_KEYS || bytes >= Digests.MAX_BYTES || valueBytes >= MAX_VALUE_BYTES)) {
+        return new TreeAnswer.Digested(keys, here);
       }
-      return new TreeAnswer.Digested(keys, next);
+      last = here;
+      looks++;
+      bytes += key.bytes().size();
+      if (counts.of(key.bytes()) == digests.scope().replicas()) {
+        var value = records.value();
+        valueBytes += value.length;
+        keys.add(new TreeAnswer.Digest(key, RecordHash.of(key, RecordCodec.decode(value))));
+      }
+    }
+    return new TreeAnswer.Digested(keys, next);
   }
 }

@@ -52,25 +52,25 @@ final class RecordScan {
 
   private Page page(KeyCursor records, OtherKeys index, ScanPoint next) throws RocksDBException {
     boolean sought = false;
-      for (var range : scan.ranges()) {
-        if (range.to() < scan.from().slot()) {
-          continue;
-        }
-        var start = start(range);
-        if (!sought || records.isValid() && records.slot() < range.from()) {
-          if (isFull()) {
-            return new Page(keys, start);
-          }
-          records.seek(start);
-          looks++;
-          sought = true;
-        }
-        var stop = readRange(records, range, index);
-        if (stop != null) {
-          return new Page(keys, stop);
-        }
+    for (var range : scan.ranges()) {
+      if (range.to() < scan.from().slot()) {
+        continue;
       }
-      return new Page(keys, next);
+      var start = start(range);
+      if (!sought || records.isValid() && records.slot() < range.from()) {
+        if (isFull()) {
+          return new Page(keys, start);
+        }
+        records.seek(start);
+        looks++;
+        sought = true;
+      }
+      var stop = readRange(records, range, index);
+      if (stop != null) {
+        return new Page(keys, stop);
+      }
+    }
+    return new Page(keys, next);
   }
 
   /**
