@@ -259,6 +259,9 @@ public final class Waits {
           first.keys().forEach(Waits.this::onStocked);
         }
         finish(delivered().orElse(answer));
+      } else if (isRepeated()) {
+        // The replicas keep this reply for the id. A wait would get nothing, and take the notices of other clients.
+        finish(nothing());
       } else {
         replaceIds(result.lastIds());
         onNothing();

@@ -47,6 +47,15 @@ class OnceCommandTest extends SharedNode {
   }
 
   @Test
+  void aRepeatedWaitThatFindsNothingEndsAtOnce() {
+    client.ask("XGROUP CREATE quiet g 0 MKSTREAM");
+    for (var wait : List.of("BLPOP none 0", "BZPOPMIN none 0", "BLMOVE none r LEFT RIGHT 0",
+        "XREADGROUP GROUP g c BLOCK 0 STREAMS quiet >")) {
+      assertThat(client.ask(once("a", 2, wait))).as(wait).startsWith("nil");
+    }
+  }
+
+  @Test
   void aRepeatedWaitThatReachesNoReplicaDoesNotAnswerNil() {
     try (var lonely = OneNode.start(directory.resolve("lonely"), Map.of("cluster.expect", "2"));
         var other = lonely.connect()) {
