@@ -179,6 +179,11 @@ final class Transactions {
           onlyReads &= found.call().isReadOnly();
           next.run();
         }, error -> {
+          if (by.requestId().isPresent()) {
+            // All attempts share one reply, and the node of another attempt may have the code.
+            place.answer(error);
+            return;
+          }
           runLater(step, new Command.Answered(error));
           next.run();
         });

@@ -79,6 +79,16 @@ class OnceCommandTest extends SharedNode {
   }
 
   @Test
+  void aRepeatedTransactionDoesNotShowAnAppliedScriptAsFailed() {
+    var sha = client.ask("SCRIPT LOAD return(redis.call('INCR',KEYS[1]))").replace("'", "");
+    var call = "EVALSHA " + sha + " 1 paid";
+    assertThat(client.askAll("MULTI", "INCR paid", call, once("a", 1, "EXEC"))).endsWith("[:1, :2]");
+    client.ask("SCRIPT FLUSH");
+    assertThat(client.askAll("MULTI", "INCR paid", call, once("a", 2, "EXEC")).getLast()).startsWith("-NOSCRIPT");
+    assertThat(client.ask("GET paid")).isEqualTo("'2'");
+  }
+
+  @Test
   void anIdBelongsToItsUserAndTheCommandNeedsItsRights() {
     client.ask("ACL SETUSER shop on nopass ~shop:* +incr");
     assertThat(client.ask(once("a", 1, "INCR shop:n"))).isEqualTo(":1");
