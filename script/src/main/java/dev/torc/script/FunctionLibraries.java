@@ -61,6 +61,7 @@ public final class FunctionLibraries {
     }
     var next = new ArrayList<>(without(added.name()));
     next.add(added);
+    Script.checkCodeBytes(next.stream().mapToLong(FunctionLibrary::codeBytes).sum());
     if (next.stream().mapToLong(FunctionLibraries::computedBytes).sum() > MAX_COMPUTED_BYTES) {
       throw new ScriptException("the names and descriptions of all functions need over " + MAX_COMPUTED_BYTES
           + " bytes more than their code");

@@ -31,6 +31,7 @@ public final class FunctionLibrary {
   private final Bytes text;
   private final String sha1;
   private final Prototype code;
+  private final long codeBytes;
   private final List<Function> functions;
 
   /** @param description empty if the library gives none */
@@ -41,6 +42,7 @@ public final class FunctionLibrary {
     this.text = text;
     this.sha1 = Sha1.of(text.array());
     this.code = code;
+    this.codeBytes = code.totalBytes();
     this.functions = functions;
   }
 
@@ -103,6 +105,11 @@ public final class FunctionLibrary {
   /** Of the whole text: 40 hexadecimal digits. */
   public String sha1() {
     return sha1;
+  }
+
+  /** The estimated memory of the compiled code. */
+  public long codeBytes() {
+    return codeBytes;
   }
 
   /** In the order in which they were registered. */

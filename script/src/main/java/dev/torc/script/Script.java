@@ -22,16 +22,19 @@ import java.util.Set;
  * empty script when it starts.
  */
 public final class Script {
+  private static final long MAX_CODE_BYTES = 64 << 20;
   private static final String SOURCE = "@user_script";
 
   private final String sha1;
   private final FirstLine firstLine;
   private final Prototype code;
+  private final long codeBytes;
 
   private Script(String sha1, FirstLine firstLine, Prototype code) {
     this.sha1 = sha1;
     this.firstLine = firstLine;
     this.code = code;
+    this.codeBytes = code.totalBytes();
   }
 
   /** @throws ScriptException if the text is no script */
@@ -48,9 +51,21 @@ public final class Script {
     }
   }
 
+  /** @throws ScriptException if so much compiled code may not be held together */
+  public static void checkCodeBytes(long bytes) {
+    if (bytes > MAX_CODE_BYTES) {
+      throw new ScriptException("the compiled code needs more than " + MAX_CODE_BYTES + " bytes together");
+    }
+  }
+
   /** The name of the script for EVALSHA: 40 hexadecimal digits. */
   public String sha1() {
     return sha1;
+  }
+
+  /** The estimated memory of the compiled code. */
+  public long codeBytes() {
+    return codeBytes;
   }
 
   /** Whether the first line begins with {@code #!}. Without it, Redis is less strict about the keys of the script. */

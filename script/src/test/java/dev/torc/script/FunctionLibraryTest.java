@@ -72,6 +72,15 @@ class FunctionLibraryTest {
   }
 
   @Test
+  void theCompiledCodeOfAllLibrariesHasALimit() {
+    var code = ("do local a" + ",a".repeat(199) + " end ").repeat(2_200);
+    var first = load("#!lua name=a\nredis.register_function('a', function() " + code + "end)");
+    var second = load("#!lua name=b\nredis.register_function('b', function() " + code + "end)");
+    var one = FunctionLibraries.NONE.with(first, false).with(first, true);
+    assertThatThrownBy(() -> one.with(second, false)).hasMessageContaining("the compiled code needs more than");
+  }
+
+  @Test
   void twoLibrariesCannotHaveAFunctionOfTheSameName() {
     var one = FunctionLibraries.NONE.with(LIBRARY, false);
     assertThat(one.find(Bytes.of("COUNT")).orElseThrow().library()).isSameAs(LIBRARY);

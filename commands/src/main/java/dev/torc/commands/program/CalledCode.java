@@ -2,6 +2,7 @@ package dev.torc.commands.program;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.script.Script;
 import dev.torc.script.ScriptException;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.ScriptResult;
@@ -17,6 +18,7 @@ final class CalledCode {
   private final ProgramHost host;
   private final Map<String, Bytes> texts;
   private final Map<String, Code> found = new TreeMap<>();
+  private long heldBytes;
 
   private interface Code {
     ScriptResult run(String function, ScriptInput input, ScriptHost commands);
@@ -45,12 +47,19 @@ final class CalledCode {
     var text = Optional.ofNullable(texts.get(call.sha1()));
     try {
       return call.function().isEmpty()
-          ? host.script(call.sha1(), text).map(script -> (function, input, commands) -> script.run(input, commands))
-          : host.library(call.sha1(), text).map(library -> library::call);
+          ? host.script(call.sha1(), text)
+              .map(script -> hold(script.codeBytes(), (function, input, commands) -> script.run(input, commands)))
+          : host.library(call.sha1(), text).map(library -> hold(library.codeBytes(), library::call));
     } catch (ScriptException wrong) {
       return Optional
           .of((function, input, commands) -> new ScriptResult(End.RAISED, RespValue.error(wrong.getMessage())));
     }
+  }
+
+  private Code hold(long bytes, Code code) {
+    Script.checkCodeBytes(heldBytes + bytes);
+    heldBytes += bytes;
+    return code;
   }
 
   ScriptResult run(Program.Call call, ScriptInput input, ScriptHost commands) {

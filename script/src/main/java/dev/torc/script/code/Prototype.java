@@ -51,6 +51,18 @@ public final class Prototype extends Tracked {
     return this;
   }
 
+  /** The estimated memory of this function and its inner ones. */
+  public long totalBytes() {
+    long bytes = footprint();
+    for (var constant : constants) {
+      bytes += constant instanceof LuaString it ? NAME + (long) it.size() : 0;
+    }
+    for (var function : functions) {
+      bytes += function.totalBytes();
+    }
+    return bytes;
+  }
+
   @Override
   protected long footprint() {
     long bytes = OVERHEAD + (long) code.length * INSTRUCTION + (long) constants.length * CONSTANT;
