@@ -1,8 +1,8 @@
 package dev.torc.cluster.wire.bytes;
 
 import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -117,10 +117,11 @@ public final class FrameAssembler {
     var chunks = streams.computeIfAbsent(stream, id -> new ArrayList<>());
     if (last) {
       streams.remove(stream);
-      var message = ByteBuffer.allocate(chunks.stream().mapToInt(chunk -> chunk.length).sum() + length);
-      chunks.forEach(message::put);
-      complete.add(message.put(pending, to - length, length).array());
-      streamBytes -= message.capacity();
+      var message = new ByteWriter(chunks.stream().mapToInt(chunk -> chunk.length).sum() + length);
+      chunks.forEach(chunk -> message.raw(chunk, 0, chunk.length));
+      message.raw(pending, to - length, length);
+      streamBytes -= message.size();
+      complete.add(message.finish().array());
     } else if (length > 0) {
       chunks.add(Arrays.copyOfRange(pending, to - length, to));
     }
