@@ -29,8 +29,11 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 public final class Tuning implements AutoCloseable {
   private static final long MEGABYTE = 1 << 20;
   private static final int BLOOM_BITS = 10;
-  /** Scans, flushes and compactions pay for each block. A read that misses the caches pays for its bytes. */
-  private static final int BLOCK_BYTES = 8 << 10;
+  /**
+   * Scans, flushes and compactions pay for each block, so values of 4 kB share one. A larger block makes reads that miss
+   * the caches dearer, and damage loses more keys.
+   */
+  private static final int BLOCK_BYTES = 6 << 10;
   private static final int INDEX_PART_BYTES = 4 << 10;
   /** Values of this size and more are written to blob files, which compaction does not copy. */
   private static final int BLOB_BYTES = 16_000;
