@@ -4,6 +4,7 @@ const fs = require('node:fs');
 const { Cluster, FOUNDERS, LONG } = require('./cluster');
 const { DataSet } = require('./data-set');
 const { enterNamespace } = require('./faults');
+const { settle } = require('./load');
 const { giveMachines, setRoundTrips, startNetwork } = require('./network');
 const { Probe } = require('./probe');
 const { attempt, nowSeconds, until } = require('./processes');
@@ -75,6 +76,7 @@ async function measure(cluster, test, data, copies, tables) {
       await cluster.untilCaughtUp(source);
       await cluster.untilHolds(source, data.keys);
     }
+    await Promise.all(SOURCES.map(source => settle({ pids: [cluster.pid(source)] })));
     setRoundTrips(() => roundTrip);
     const work = () => copy(cluster, data, test === '4kb', kill);
     tables.copies.report({ ...labels, copy: index + 1, 'round trip': roundTrip, kill, rate },

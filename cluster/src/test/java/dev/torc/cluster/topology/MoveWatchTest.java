@@ -151,9 +151,9 @@ class MoveWatchTest {
     context.pass(3_000);
     latest = moved(latest);
     begin(latest);
-    assertThat(progress.slotsAtOnce()).isEqualTo(2 * MoveWatch.FIRST_SLOTS);
+    assertThat(progress.slotsAtOnce()).as("twice the slots that have moved").isEqualTo(2 * Move.MOST_SLOTS);
     context.pass(11_000);
     begin(moved(latest));
-    assertThat(progress.slotsAtOnce()).isEqualTo(MoveWatch.FIRST_SLOTS);
+    assertThat(progress.slotsAtOnce()).isEqualTo(Move.MOST_SLOTS);
   }
 }

@@ -14,6 +14,7 @@ import io.vertx.core.net.ClientSSLOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -127,7 +128,11 @@ class TlsClientsTest {
       secure.getOutputStream().write("PING\r\nBLPOP shop:jobs 0\r\n".getBytes(US_ASCII));
       assertThat(new String(secure.getInputStream().readNBytes(7), US_ASCII)).isEqualTo("+PONG\r\n");
       secure.shutdownOutput();
-      tcp.getInputStream().readAllBytes();
+      try {
+        tcp.getInputStream().readAllBytes();
+      } catch (SocketException reset) {
+        // The node has ended the connection in either case.
+      }
       assertThat(other.ask("RPUSH shop:jobs job")).isEqualTo(":1");
       assertThat(other.ask("LPOP shop:jobs")).isEqualTo("'job'");
     }
