@@ -30,8 +30,8 @@ public final class Tuning implements AutoCloseable {
   private static final long MEGABYTE = 1 << 20;
   private static final int BLOOM_BITS = 10;
   /**
-   * Scans, flushes and compactions pay for each block, so values of 4 kB share one. A larger block makes reads that miss
-   * the caches dearer, and damage loses more keys.
+   * Scans, flushes and compactions pay for each block, so values of 4 kB share one. A larger block makes reads that
+   * miss the caches dearer, and damage loses more keys.
    */
   private static final int BLOCK_BYTES = 6 << 10;
   private static final int INDEX_PART_BYTES = 4 << 10;
