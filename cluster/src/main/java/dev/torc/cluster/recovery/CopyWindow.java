@@ -27,7 +27,7 @@ final class CopyWindow {
   /** A store reads a page in one step, and requests wait meanwhile. */
   private static final int MAX_PAGE_BYTES = 512 << 10;
   private static final int PAGES_IN_WINDOW = 16;
-  /** Each page costs its source a seek in every level. So pages are larger while no request waits behind them. */
+  /** Each page costs its source a seek in every level. So large records get larger pages while no request waits. */
   private static final int PAGES_IN_IDLE_WINDOW = 4;
   /** Under a configured limit, at least so many pages share each second. */
   private static final int PAGES_A_SECOND = 100;
@@ -48,6 +48,8 @@ final class CopyWindow {
     private long usualBytes = 4L * config.pageBytes();
     /** Of the keys and records in the last page. */
     private long sentBytes = config.pageBytes();
+    /** Small records take many times their bytes when they are decoded. */
+    private boolean hasLargeRecords;
     private long lostPages;
 
     /** A source that hangs leaves half of the memory to the others. */
@@ -94,14 +96,15 @@ final class CopyWindow {
     }
 
     int pageBytes(boolean isIdle) {
-      long bytes = Math.min(path.sizeBytes / (isIdle ? PAGES_IN_IDLE_WINDOW : PAGES_IN_WINDOW),
-          rate.bytesPerSecond() / PAGES_A_SECOND);
+      int pages = isIdle && path.hasLargeRecords ? PAGES_IN_IDLE_WINDOW : PAGES_IN_WINDOW;
+      long bytes = Math.min(path.sizeBytes / pages, rate.bytesPerSecond() / PAGES_A_SECOND);
       return (int) Math.max(config.pageBytes(), Math.min(bytes, MAX_PAGE_BYTES));
     }
 
     /** False if the page must be dropped, because earlier ones were far larger than expected. */
     boolean admits(SlotAnswer.Records page) {
       path.sentBytes = page.bytes();
+      path.hasLargeRecords = path.sentBytes > (long) OBJECT_BYTES * page.records().size();
       count(path.sentBytes + (long) OBJECT_BYTES * page.records().size(), path.sentBytes);
       path.usualBytes = Math.max(Math.max(heldBytes, config.pageBytes() / 2), path.usualBytes - path.usualBytes / 8);
       isReceived = true;
