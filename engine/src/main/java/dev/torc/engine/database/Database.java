@@ -314,10 +314,11 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     try {
       reclaiming.onSecond(look(open));
       if (open != null) {
+        open.paceCompactions(space.usableBytesOrNone());
         open.cleanBlobs(space.usableBytesOrNone());
       }
     } catch (RocksDBException notNow) {
-      LOG.debug("the cleaning of blob files cannot be changed now", notNow);
+      LOG.debug("the options of compactions cannot be changed now", notNow);
     } finally {
       leave();
     }

@@ -149,6 +149,7 @@ public final class StepRun {
   void fill(SlotStep.Fill fill, Tables tables, List<StoreAnswer> answers) {
     var steps = Collections.<StoreStep>unmodifiableList(fill.merges());
     var merged = new ArrayList<StoreAnswer>(steps.size());
+    tables.onCopied();
     do {
       clear();
       findAbsent(fill.merges().subList(merged.size(), steps.size()), tables);

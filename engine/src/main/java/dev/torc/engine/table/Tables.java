@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
@@ -38,6 +39,8 @@ public final class Tables implements AutoCloseable {
   /** The name of the database's directory in the data directory. */
   public static final String DIRECTORY = "rocksdb";
 
+  /** A copy has ended after so many calls of {@link #paceCompactions} without a record. */
+  private static final int LOOKS_AFTER_COPY = 4;
   private static final ThreadLocal<byte[]> READ_BUFFER = ThreadLocal.withInitial(() -> new byte[0]);
   private final Tuning tuning;
   /** By the ordinal of the table; null while the database has no such table. */
@@ -62,6 +65,10 @@ public final class Tables implements AutoCloseable {
   private final HintTally hints = new HintTally();
   private final Watermarks watermarks = new Watermarks();
   private final Map<Table, BlobCleaning> cleanings = new EnumMap<>(Table.class);
+  private LevelZero levelZero = LevelZero.USUAL;
+  /** A change of the options may take effect although it fails. */
+  private boolean isLevelZeroSet = true;
+  private final AtomicInteger looksOfCopy = new AtomicInteger();
   private LogReach reach = LogReach.inProcess();
   /** Whether there may be a key outside database 0. It stays true if the last one is deleted. */
   private volatile boolean hasOthers;
@@ -471,6 +478,28 @@ public final class Tables implements AutoCloseable {
         cleanings.put(table, wanted);
       }
     }
+  }
+
+  /** Records of a copy of slots have arrived. */
+  public void onCopied() {
+    looksOfCopy.set(LOOKS_AFTER_COPY);
+  }
+
+  /** Follows {@link LevelZero}. Called once a second. */
+  public synchronized void paceCompactions(long usableBytes) throws RocksDBException {
+    var wanted = levelZero.next(looksOfCopy.getAndUpdate(looks -> Math.max(0, looks - 1)) > 0, flushedFiles(),
+        figure(Table.RECORDS, "compaction-pending") > 0, usableBytes / room().blobFileBytes());
+    if (wanted != levelZero || !isLevelZeroSet) {
+      levelZero = wanted;
+      isLevelZeroSet = false;
+      db.setOptions(handle(Table.RECORDS), wanted.options());
+      isLevelZeroSet = true;
+    }
+  }
+
+  /** The files of records in level 0. */
+  long flushedFiles() throws RocksDBException {
+    return Long.parseLong(db.getProperty("rocksdb.num-files-at-level0"));
   }
 
   /** If false, all writes may still be on disk. */
