@@ -27,8 +27,8 @@ final class CopyWindow {
   /** A store reads a page in one step, and requests wait meanwhile. */
   private static final int MAX_PAGE_BYTES = 512 << 10;
   private static final int PAGES_IN_WINDOW = 16;
-  /** Each page costs its source a seek in every level. So large records get larger pages while no request waits. */
-  private static final int PAGES_IN_IDLE_WINDOW = 4;
+  /** Each page costs its source a seek in every level. So large records get larger pages. */
+  private static final int PAGES_OF_LARGE_RECORDS = 4;
   /** Under a configured limit, at least so many pages share each second. */
   private static final int PAGES_A_SECOND = 100;
   /** The memory of a decoded record, without its key and values. */
@@ -95,8 +95,8 @@ final class CopyWindow {
       count(path.usualBytes, path.sentBytes);
     }
 
-    int pageBytes(boolean isIdle) {
-      int pages = isIdle && path.hasLargeRecords ? PAGES_IN_IDLE_WINDOW : PAGES_IN_WINDOW;
+    int pageBytes() {
+      int pages = path.hasLargeRecords ? PAGES_OF_LARGE_RECORDS : PAGES_IN_WINDOW;
       long bytes = Math.min(path.sizeBytes / pages, rate.bytesPerSecond() / PAGES_A_SECOND);
       return (int) Math.max(config.pageBytes(), Math.min(bytes, MAX_PAGE_BYTES));
     }

@@ -125,8 +125,7 @@ final class Download {
 
     private void ask(TaskContext context) {
       open++;
-      catchUp.send(source, SlotStep.Records.of(catchUp.range(), parts, permit.pageBytes(context.isIdle())), context,
-          this::onAnswer);
+      catchUp.send(source, SlotStep.Records.of(catchUp.range(), parts, permit.pageBytes()), context, this::onAnswer);
     }
 
     private void onAnswer(StoreAnswer answer, TaskContext context) {

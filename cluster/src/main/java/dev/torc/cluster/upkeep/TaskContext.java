@@ -17,6 +17,11 @@ import java.util.random.RandomGenerator;
 
 /** What a task sees and does while one event is handled. It must not be kept longer. */
 public interface TaskContext {
+  /** One chain of requests works while the other waits. */
+  int CHAINS_BESIDE_REQUESTS = 2;
+  /** Each millisecond of a round trip leaves time for this part of a further chain. */
+  double CHAINS_FOR_DISTANCE = 0.25;
+
   Moment now();
 
   NodeId self();
@@ -47,7 +52,9 @@ public interface TaskContext {
    * How many chains of requests to these nodes a task runs at a time. Distance adds only waiting, so it allows more.
    */
   default int atOnce(int whileIdle, List<NodeId> nodes) {
-    return isIdle() ? whileIdle : (int) Math.min(whileIdle, 2 + farthestMillis(nodes) / 4);
+    return isIdle()
+        ? whileIdle
+        : (int) Math.min(whileIdle, CHAINS_BESIDE_REQUESTS + CHAINS_FOR_DISTANCE * farthestMillis(nodes));
   }
 
   RandomGenerator random();

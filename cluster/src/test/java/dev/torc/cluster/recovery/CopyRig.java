@@ -31,6 +31,7 @@ abstract class CopyRig {
   private CatchUp task;
   long millis;
   long roundTripMillis;
+  boolean isIdle = true;
 
   abstract StoreAnswer answer(NodeId node, StoreStep step);
 
@@ -79,6 +80,9 @@ abstract class CopyRig {
     public long farthestMillis(List<NodeId> nodes) {
       return roundTripMillis;
     }
+
+    @Override
+    public boolean isIdle() { return isIdle; }
 
     @Override
     public RandomGenerator random() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How fast the records of moving slots are copied while no request disturbs the stores. */
+/** How fast the records of moving slots are copied. */
 class CopyingRateTest extends CopyRig {
   private static final long MAX_BYTES_PER_SECOND = 20 << 20;
   private static final long WINDOW_BYTES = 16 << 20;
@@ -38,6 +38,7 @@ class CopyingRateTest extends CopyRig {
   private long sent;
   private long mostUnstored;
   private long records;
+  private long pages;
   private long mostInATick;
   private long maxBytesPerSecond = MAX_BYTES_PER_SECOND;
   private int movingSlots = Move.MOST_SLOTS;
@@ -104,6 +105,25 @@ class CopyingRateTest extends CopyRig {
     assertThat(mostUnstored * record.size()).isLessThan(WINDOW_BYTES);
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {0, 80})
+  void aNodeWithRequestsKeepsASlowStoreBusyAtAnyDistance(long roundTrip) {
+    maxBytesPerSecond = ByteRate.UNLIMITED;
+    isIdle = false;
+    storeMillis = 0.02;
+    roundTripMillis = roundTrip;
+    assertThat(recordsPerSecond(100)).isGreaterThan(45_000);
+  }
+
+  @Test
+  void largeRecordsComeInLargePagesAlsoBesideRequests() {
+    maxBytesPerSecond = ByteRate.UNLIMITED;
+    isIdle = false;
+    storeMillis = 0.1;
+    recordsPerSecond(4_000);
+    assertThat(sent / pages).isGreaterThan(40);
+  }
+
   /** In the second phase. */
   private double recordsPerSecond(int bytes) {
     record = Bytes.of(RecordCodec.encode(RecoveryTranscript.record("x".repeat(bytes), 1)));
@@ -143,6 +163,7 @@ class CopyingRateTest extends CopyRig {
       next = ScanPoint.ofNumber(next.number() + distance);
     }
     sent += page.size();
+    pages++;
     mostUnstored = Math.max(mostUnstored, sent - records);
     return new SlotAnswer.Records(page, next.compareTo(end) < 0 ? next : ScanPoint.END);
   }
