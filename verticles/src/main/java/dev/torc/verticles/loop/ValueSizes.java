@@ -10,8 +10,12 @@ import java.util.concurrent.atomic.AtomicLongArray;
  *
  * <p>
  * Keys share entries by their hash, and an entry holds the last size that was seen. At the start of a node with data no
- * size is known, and the largest is assumed. All event loops write without synchronisation. A wrong size costs a read
- * some waiting, or gives it memory before its turn.
+ * size is known, and the largest is assumed. The budget for replies then admits only a few reads at a time. So the
+ * assumed size falls while unknown values turn out to be small.
+ *
+ * <p>
+ * All event loops write without synchronisation. A wrong size costs a read some waiting, or gives it memory before its
+ * turn.
  */
 public final class ValueSizes implements ReplyHold.Sizes {
   /** A full pipeline of smaller values stays within a few MB. */
@@ -19,23 +23,28 @@ public final class ValueSizes implements ReplyHold.Sizes {
 
   private static final int PLACES = 1 << 16;
   private static final int REACHED_PLACES = 1 << 12;
+  private static final int UNKNOWN = -1;
+  /** Each unknown value lowers the assumed size by one part in so many. About 45 small values halve it. */
+  private static final int FADING = 64;
 
-  /** A size that is only assumed is negative. */
   private final int[] largeBytes = new int[PLACES];
   /** The hash of a key, and an offset. */
   private final AtomicLongArray reached = new AtomicLongArray(REACHED_PLACES);
   /** Most nodes never have a large value. Their reads need not wait for the table to come from memory. */
   private volatile boolean hadLarge;
+  private int assumedBytes;
 
-  /** @param assumedBytes the size of every value until it is seen; 0 for a node without data */
+  /** @param assumedBytes the size of an unknown value at first; 0 for a node without data */
   public ValueSizes(int assumedBytes) {
-    Arrays.fill(largeBytes, -assumedBytes);
+    this.assumedBytes = assumedBytes;
+    Arrays.fill(largeBytes, assumedBytes > 0 ? UNKNOWN : 0);
     hadLarge = assumedBytes > 0;
   }
 
   @Override
   public long expected(Bytes key) {
-    return hadLarge ? Math.abs(largeBytes[place(key)]) : 0;
+    int seen = hadLarge ? largeBytes[place(key)] : 0;
+    return seen == UNKNOWN ? assumedBytes : seen;
   }
 
   @Override
@@ -45,7 +54,11 @@ public final class ValueSizes implements ReplyHold.Sizes {
 
   public void saw(Bytes key, long bytes) {
     int large = bytes > ABOVE_BYTES ? (int) Math.min(Integer.MAX_VALUE, bytes) : 0;
-    if ((hadLarge ? largeBytes[place(key)] : 0) != large) {
+    int before = hadLarge ? largeBytes[place(key)] : 0;
+    if (before == UNKNOWN) {
+      assumedBytes = Math.max(Math.max(large, ABOVE_BYTES), assumedBytes - assumedBytes / FADING);
+    }
+    if (before != large) {
       largeBytes[place(key)] = large;
       hadLarge = true;
     }
