@@ -206,8 +206,9 @@ public final class BackupReader implements AutoCloseable {
       } catch (RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
       }
-      boolean isWithin = entries.isValid() && MetaKey.startsWith(entries.key(), prefix);
-      key = isWithin ? Arrays.copyOfRange(entries.key(), prefix.length, entries.key().length) : null;
+      var entry = entries.isValid() ? entries.key() : null;
+      boolean isWithin = entry != null && MetaKey.startsWith(entry, prefix);
+      key = isWithin ? Arrays.copyOfRange(entry, prefix.length, entry.length) : null;
       return isWithin;
     }
 

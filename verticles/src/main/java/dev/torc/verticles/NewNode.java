@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
@@ -36,7 +37,7 @@ final class NewNode implements AutoCloseable {
   private final RocksEngine engine;
   private final ExecutorService writer = Executors.newSingleThreadExecutor();
   private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
-  private List<StoreStep> waiting = new ArrayList<>();
+  private List<StoreStep.Merge> waiting = new ArrayList<>();
   private long bytes;
   private long keys;
 
@@ -87,10 +88,22 @@ final class NewNode implements AutoCloseable {
 
   private void beginWrite() {
     awaitWrite();
-    var steps = waiting;
+    var steps = fills(waiting);
     written = CompletableFuture.runAsync(() -> performAll(steps), writer);
     waiting = new ArrayList<>();
     bytes = 0;
+  }
+
+  /** With a fill, the store reads no key that it lacks. */
+  private static List<StoreStep> fills(List<StoreStep.Merge> merges) {
+    var fills = new ArrayList<StoreStep>();
+    for (int from = 0, end = 1; end <= merges.size(); end++) {
+      if (end == merges.size() || !SlotStep.Fill.mayFollow(merges.get(end - 1).key(), merges.get(end).key())) {
+        fills.add(new SlotStep.Fill(merges.subList(from, end)));
+        from = end;
+      }
+    }
+    return fills;
   }
 
   private void awaitWrite() {

@@ -1,5 +1,6 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.ScanRanges;
@@ -91,7 +92,7 @@ public sealed interface SlotStep extends StoreStep {
       merges = List.copyOf(merges);
       var last = merges.getFirst().key();
       for (var merge : merges) {
-        if (merge.key().slot() != last.slot() || merge.key().position() < last.position()) {
+        if (!mayFollow(last, merge.key())) {
           throw new IllegalArgumentException(ScanPoint.of(merge.key()) + " cannot follow " + ScanPoint.of(last));
         }
         last = merge.key();
@@ -100,6 +101,10 @@ public sealed interface SlotStep extends StoreStep {
 
     public Fill(List<StoreStep.Merge> merges) {
       this(merges, bytesOf(merges));
+    }
+
+    public static boolean mayFollow(Key last, Key next) {
+      return next.slot() == last.slot() && next.position() >= last.position();
     }
 
     /** @param merged the answers to the single steps */
