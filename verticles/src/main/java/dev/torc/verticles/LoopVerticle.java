@@ -203,7 +203,7 @@ final class LoopVerticle extends VerticleBase {
   }
 
   private void open(long latestNanos, Promise<Object> opened) {
-    boolean reachesAll = !ring.isEmpty() && links.live() >= ring.members().size() - 1
+    boolean reachesAll = !ring.isEmpty() && links.live() >= livingMembers() - 1
         && shell.turn().clock().now().isConfirmed() && isReachedByFormatFour();
     if (hasLeft) {
       opened.complete();
@@ -212,6 +212,12 @@ final class LoopVerticle extends VerticleBase {
     } else {
       vertx.setTimer(LOOK_MILLIS, timer -> open(latestNanos, opened));
     }
+  }
+
+  /** A member that was declared dead stays in the ring until its slots have moved. */
+  private long livingMembers() {
+    return ring.topology().map(it -> it.members().stream().filter(member -> !member.isDead()).count())
+        .orElse((long) ring.members().size());
   }
 
   /** Until a member of format 4 has its link to this node, its writes count a hint in this node's place. */
