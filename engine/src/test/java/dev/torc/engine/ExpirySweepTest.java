@@ -8,8 +8,11 @@ import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.upkeep.Scheduler;
+import dev.torc.cluster.upkeep.WorkKind;
 import dev.torc.protocol.Bytes;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 
 class ExpirySweepTest {
@@ -17,6 +20,7 @@ class ExpirySweepTest {
   private long left;
   private int looks;
   private int sweeps;
+  private boolean areCollections;
 
   private final ReplicaStore store = new ReplicaStore() {
     @Override
@@ -31,7 +35,8 @@ class ExpirySweepTest {
       left -= looked;
       looks += looked;
       for (int i = 0; i < looked; i++) {
-        expired.onCollapsed(Key.of(Bytes.of("k" + looks + i)), millis);
+        ObjLongConsumer<Key> listener = areCollections ? expired::onOverdue : expired::onCollapsed;
+        listener.accept(Key.of(Bytes.of("k" + looks + i)), millis);
       }
       return looked;
     }
@@ -60,6 +65,27 @@ class ExpirySweepTest {
     assertThat(expired.next()).isEmpty();
     millis += ExpirySweep.EVERY_MILLIS;
     sweepWhileDue();
+    assertThat(left).isZero();
+  }
+
+  /** The store needs 2 ms for 128 keys, and a request always waits. */
+  @Test
+  void tenThousandCollectionsAreReportedWithinASecondBesideRequests() {
+    areCollections = true;
+    left = 10_000;
+    var scheduler = new Scheduler();
+    for (long nanos = 0; nanos < 1_000_000_000;) {
+      var now = new Moment(nanos / 1_000_000, nanos / 1_000_000);
+      var slice = scheduler.next(kind -> kind == WorkKind.EXPIRY && sweep.isDue(now), true, nanos);
+      if (slice.isPresent()) {
+        int keys = sweep.perform(slice.get().units(), now);
+        nanos += 2_000_000L * keys / 128;
+        scheduler.onPerformed(slice.get(), keys, nanos);
+      } else {
+        scheduler.onRequests(0);
+        nanos += 100_000;
+      }
+    }
     assertThat(left).isZero();
   }
 
