@@ -25,7 +25,7 @@ const SHAPES = {
 const SOURCES = [0, 1];
 /** The keys of the requests beside a copy, and the seconds in which Java compiles their code. */
 const REQUESTED = { key: [2000] };
-const WARM_SECONDS = 15;
+const WARM_SECONDS = 40;
 
 /** Kills a node when the receiver has a third of the keys, and starts it again. */
 async function interrupt(cluster, data, receiver, victim, command) {
