@@ -34,6 +34,8 @@ public final class MoveWatch implements BackgroundTask {
   private static final long SLOW_MILLIS = 10_000;
   private static final int MOST_GROWTH = 16;
   private static final int MAX_SMALL_SLOTS = 4_096;
+  /** Each question costs both nodes as much as a request. So a node with requests mostly asks about so many. */
+  static final int NEXT_SLOTS = 32;
 
   private final Supplier<List<Integer>> counts;
   private final long noticeMillis;
@@ -47,6 +49,7 @@ public final class MoveWatch implements BackgroundTask {
   private int slotsAtOnce = FIRST_SLOTS;
   private long begunMillis;
   private long nextLookMillis;
+  private long nextWideLookMillis;
   /** Whether this node is the first to propose the next step. */
   private boolean isFirst;
   /** The questions without an answer, and whether each answer since the last look was a yes. */
@@ -100,6 +103,7 @@ public final class MoveWatch implements BackgroundTask {
     }
     empty.clear();
     nextLookMillis = 0;
+    nextWideLookMillis = 0;
   }
 
   /** @param ended how many slots have ended their move in the last epoch, which took so long */
@@ -120,10 +124,15 @@ public final class MoveWatch implements BackgroundTask {
     nextLookMillis = now + (isFirst ? LOOK_MILLIS : SELDOM_MILLIS);
     var topology = context.ring().topology().get();
     var factors = counts.get();
+    int maxUnready = wereAllReady ? 2 * NEXT_SLOTS : NEXT_SLOTS;
+    if (now >= nextWideLookMillis || context.isIdle()) {
+      nextWideLookMillis = now + SELDOM_MILLIS;
+      maxUnready = Move.MOST_SLOTS;
+    }
     int unready = 0;
     wereAllReady = true;
     for (var slot : moving.keySet()) {
-      unready += unready < Move.MOST_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
+      unready += unready < maxUnready && askAbout(slot, factors, topology, context) ? 1 : 0;
     }
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))

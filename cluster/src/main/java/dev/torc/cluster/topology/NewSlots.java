@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
@@ -25,6 +26,8 @@ public final class NewSlots implements BackgroundTask {
   private static final long TIMEOUT_MILLIS = 1_000;
   /** Requests wait while the event loop sends them. */
   private static final int MAX_MARKS_IN_TICK = 256;
+  /** A node with requests marks one range of slots, and the next one when its store has answered. */
+  static final int MARKS_BESIDE_REQUESTS = TreeStep.Compare.MAX_SLOTS;
 
   private final SlotStates slots;
   private final Supplier<List<Integer>> counts;
@@ -32,6 +35,7 @@ public final class NewSlots implements BackgroundTask {
   private final TreeMap<Integer, Long> coming = new TreeMap<>();
   /** The slot at which the present look continues. */
   private int cursor;
+  private int unanswered;
   private long nextLookMillis;
 
   /** @param counts every N that keys may have; 0 is the ring's */
@@ -63,15 +67,16 @@ public final class NewSlots implements BackgroundTask {
     if (coming.isEmpty() || now < nextLookMillis) {
       return;
     }
-    int marks = 0;
+    int room = context.isIdle() ? MAX_MARKS_IN_TICK : unanswered == 0 ? MARKS_BESIDE_REQUESTS : 0;
     for (var next : coming.tailMap(cursor).entrySet()) {
       cursor = next.getKey();
       if (slots.gainedIn(cursor) != next.getValue()) {
-        if (marks++ == MAX_MARKS_IN_TICK) {
+        if (room-- == 0) {
           return;
         }
         var gain = new SlotStep.Gain(cursor, !isOwner(cursor, counts.get(), context), next.getValue());
-        context.ask(context.self(), gain, TIMEOUT_MILLIS, (answer, later) -> {});
+        unanswered++;
+        context.ask(context.self(), gain, TIMEOUT_MILLIS, (answer, later) -> unanswered--);
       }
     }
     cursor = 0;

@@ -62,6 +62,17 @@ class MoveWatchTest {
   }
 
   @Test
+  void besideRequestsOnlyOneLookInASecondAsksAboutManySlots() {
+    context.isIdle = false;
+    begin(JOINING);
+    context.answer(it -> new StoreAnswer.Counted(0));
+    look(100);
+    assertThat(context.taken()).hasSize(MoveWatch.NEXT_SLOTS);
+    look(900);
+    assertThat(context.taken()).hasSize(Move.MOST_SLOTS - MoveWatch.NEXT_SLOTS);
+  }
+
+  @Test
   void theEpochThatEndsAQuickBatchBeginsALargerOne() {
     begin(JOINING);
     context.answer(it -> new StoreAnswer.Counted(0));

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.Wholeness;
 import java.util.List;
@@ -75,6 +76,23 @@ class NewSlotsTest implements SlotStates {
     context.pass(LOOK_MILLIS);
     task.onTick(context);
     assertThat(gains(context)).hasSize(JOINING.slotsMoving());
+  }
+
+  @Test
+  void aNodeWithRequestsHasOneRangeOfMarksAtItsStore() {
+    var context = new StepLog(node(4));
+    context.isIdle = false;
+    context.follow(JOINING);
+    task.onRing(context);
+    for (int ranges = 1; gained.size() < JOINING.slotsMoving(); ranges++) {
+      task.onTick(context);
+      task.onTick(context);
+      context.answer(it -> {
+        gained.put(((SlotStep.Gain) it.step()).slot(), JOINING.epoch());
+        return new StoreAnswer.Confirmed(true);
+      });
+      assertThat(gained).hasSize(ranges * NewSlots.MARKS_BESIDE_REQUESTS);
+    }
   }
 
   @Test
