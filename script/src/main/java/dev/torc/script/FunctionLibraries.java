@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.ToLongFunction;
 
 /** The libraries that exist at the same time. No two of them register a function of the same name. */
 public final class FunctionLibraries {
@@ -34,6 +35,11 @@ public final class FunctionLibraries {
     }
   }
 
+  /** Libraries that the cluster has stored. No limit holds for them. */
+  public static FunctionLibraries stored(List<FunctionLibrary> all) {
+    return new FunctionLibraries(all);
+  }
+
   /** In the order in which they were added. */
   public List<FunctionLibrary> all() {
     return all;
@@ -53,7 +59,7 @@ public final class FunctionLibraries {
 
   /**
    * @param replaces whether a library of the same name may exist
-   * @throws ScriptException if the library, or one of its functions, exists already
+   * @throws ScriptException if the library, or one of its functions, exists already, or if they grow beyond a limit
    */
   public FunctionLibraries with(FunctionLibrary added, boolean replaces) {
     if (!replaces && library(added.name()).isPresent()) {
@@ -61,12 +67,18 @@ public final class FunctionLibraries {
     }
     var next = new ArrayList<>(without(added.name()));
     next.add(added);
-    Script.checkCodeBytes(next.stream().mapToLong(FunctionLibrary::codeBytes).sum());
-    if (next.stream().mapToLong(FunctionLibraries::computedBytes).sum() > MAX_COMPUTED_BYTES) {
+    Script.checkCodeBytes(sumIfGrown(next, FunctionLibrary::codeBytes));
+    if (sumIfGrown(next, FunctionLibraries::computedBytes) > MAX_COMPUTED_BYTES) {
       throw new ScriptException("the names and descriptions of all functions need over " + MAX_COMPUTED_BYTES
           + " bytes more than their code");
     }
     return new FunctionLibraries(next);
+  }
+
+  /** Otherwise 0. So stored libraries above a limit can be replaced by smaller ones. */
+  private long sumIfGrown(List<FunctionLibrary> next, ToLongFunction<FunctionLibrary> bytes) {
+    long sum = next.stream().mapToLong(bytes).sum();
+    return sum > all.stream().mapToLong(bytes).sum() ? sum : 0;
   }
 
   private static long computedBytes(FunctionLibrary library) {

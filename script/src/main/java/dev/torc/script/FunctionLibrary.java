@@ -1,6 +1,7 @@
 package dev.torc.script;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.code.Parser;
 import dev.torc.script.code.Prototype;
 import dev.torc.script.code.SyntaxError;
@@ -31,7 +32,6 @@ public final class FunctionLibrary {
   private final Bytes text;
   private final String sha1;
   private final Prototype code;
-  private final long codeBytes;
   private final List<Function> functions;
 
   /** @param description empty if the library gives none */
@@ -42,7 +42,6 @@ public final class FunctionLibrary {
     this.text = text;
     this.sha1 = Sha1.of(text.array());
     this.code = code;
-    this.codeBytes = code.totalBytes();
     this.functions = functions;
   }
 
@@ -52,12 +51,12 @@ public final class FunctionLibrary {
    * @param input only the limit of the memory and the seed are used
    * @throws ScriptException if the text is no library
    */
-  public static FunctionLibrary load(Bytes text, ScriptInput input, ScriptHost host) {
+  public static FunctionLibrary load(Bytes text, CodeLimit limit, ScriptInput input, ScriptHost host) {
     var firstLine = LibraryLine.of(text);
     byte[] program = Arrays.copyOfRange(text.array(), firstLine.size(), text.size());
     Prototype code;
     try {
-      code = Parser.parse(program, SOURCE).shared();
+      code = Parser.parse(program, SOURCE, limit).shared();
     } catch (SyntaxError error) {
       throw new ScriptException("Error compiling function: " + Bytes.of(LuaString.bytes(error.getMessage())).text());
     }
@@ -109,7 +108,7 @@ public final class FunctionLibrary {
 
   /** The estimated memory of the compiled code. */
   public long codeBytes() {
-    return codeBytes;
+    return code.codeBytes();
   }
 
   /** In the order in which they were registered. */

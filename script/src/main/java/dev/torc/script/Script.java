@@ -1,6 +1,7 @@
 package dev.torc.script;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.code.Parser;
 import dev.torc.script.code.Prototype;
 import dev.torc.script.code.SyntaxError;
@@ -22,29 +23,31 @@ import java.util.Set;
  * empty script when it starts.
  */
 public final class Script {
-  private static final long MAX_CODE_BYTES = 64 << 20;
   private static final String SOURCE = "@user_script";
 
   private final String sha1;
   private final FirstLine firstLine;
   private final Prototype code;
-  private final long codeBytes;
 
   private Script(String sha1, FirstLine firstLine, Prototype code) {
     this.sha1 = sha1;
     this.firstLine = firstLine;
     this.code = code;
-    this.codeBytes = code.totalBytes();
   }
 
   /** @throws ScriptException if the text is no script */
   public static Script compile(Bytes text) {
+    return compile(text, CodeLimit.NEW);
+  }
+
+  /** @throws ScriptException if the text is no script, or exceeds the limit */
+  public static Script compile(Bytes text, CodeLimit limit) {
     var firstLine = FirstLine.of(text.array());
     byte[] program = firstLine.size() == 0
         ? text.array()
         : Arrays.copyOfRange(text.array(), firstLine.size(), text.size());
     try {
-      return new Script(Sha1.of(text.array()), firstLine, Parser.parse(program, SOURCE).shared());
+      return new Script(Sha1.of(text.array()), firstLine, Parser.parse(program, SOURCE, limit).shared());
     } catch (SyntaxError error) {
       var message = Bytes.of(LuaString.bytes(error.getMessage())).text();
       throw new ScriptException("Error compiling script (new function): " + message);
@@ -53,8 +56,8 @@ public final class Script {
 
   /** @throws ScriptException if so much compiled code may not be held together */
   public static void checkCodeBytes(long bytes) {
-    if (bytes > MAX_CODE_BYTES) {
-      throw new ScriptException("the compiled code needs more than " + MAX_CODE_BYTES + " bytes together");
+    if (!CodeLimit.NEW.allows(bytes)) {
+      throw new ScriptException(CodeLimit.EXCEEDED + " together");
     }
   }
 
@@ -65,7 +68,7 @@ public final class Script {
 
   /** The estimated memory of the compiled code. */
   public long codeBytes() {
-    return codeBytes;
+    return code.codeBytes();
   }
 
   /** Whether the first line begins with {@code #!}. Without it, Redis is less strict about the keys of the script. */

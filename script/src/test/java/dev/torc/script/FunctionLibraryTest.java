@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.host.ScriptFlag;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ class FunctionLibraryTest {
       """);
 
   private static FunctionLibrary load(String text) {
-    return FunctionLibrary.load(Bytes.of(text), Running.input(List.of()), new MemoryStore());
+    return FunctionLibrary.load(Bytes.of(text), CodeLimit.NEW, Running.input(List.of()), new MemoryStore());
   }
 
   private static String call(String function, List<String> keys, String... arguments) {
@@ -48,7 +49,7 @@ class FunctionLibraryTest {
   @Test
   void codeThatRegistersNothingOrRunsForeverIsNoLibrary() {
     assertThatThrownBy(() -> load("#!lua name=a\nlocal x = 1")).hasMessage("ERR No functions registered");
-    assertThatThrownBy(() -> FunctionLibrary.load(Bytes.of("#!lua name=a\nwhile true do end"),
+    assertThatThrownBy(() -> FunctionLibrary.load(Bytes.of("#!lua name=a\nwhile true do end"), CodeLimit.NEW,
         Running.input(List.of()), new MemoryStore(0)))
         .hasMessage("ERR Error registering functions: ERR FUNCTION LOAD timeout");
   }
@@ -68,7 +69,7 @@ class FunctionLibraryTest {
 
   private static FunctionLibrary loadWithin(Bytes text, long memoryBytes) {
     var input = new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, memoryBytes);
-    return FunctionLibrary.load(text, input, new MemoryStore());
+    return FunctionLibrary.load(text, CodeLimit.NEW, input, new MemoryStore());
   }
 
   @Test
@@ -78,6 +79,7 @@ class FunctionLibraryTest {
     var second = load("#!lua name=b\nredis.register_function('b', function() " + code + "end)");
     var one = FunctionLibraries.NONE.with(first, false).with(first, true);
     assertThatThrownBy(() -> one.with(second, false)).hasMessageContaining("the compiled code needs more than");
+    assertThat(FunctionLibraries.stored(List.of(first, second)).with(second, true).functions()).isEqualTo(2);
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.torc.script.Script;
 import dev.torc.script.ScriptException;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.ScriptResult;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.host.End;
 import dev.torc.script.host.ScriptHost;
 import java.util.List;
@@ -49,16 +50,19 @@ final class CalledCode {
       return call.function().isEmpty()
           ? host.script(call.sha1(), text)
               .map(script -> hold(script.codeBytes(), (function, input, commands) -> script.run(input, commands)))
-          : host.library(call.sha1(), text).map(library -> hold(library.codeBytes(), library::call));
+          : host.library(call.sha1(), text).map(library -> library::call);
     } catch (ScriptException wrong) {
       return Optional
           .of((function, input, commands) -> new ScriptResult(End.RAISED, RespValue.error(wrong.getMessage())));
     }
   }
 
+  /** Only a stored script can exceed the limit alone, and it still runs. Libraries are limited when they are loaded. */
   private Code hold(long bytes, Code code) {
-    Script.checkCodeBytes(heldBytes + bytes);
-    heldBytes += bytes;
+    if (CodeLimit.NEW.allows(bytes)) {
+      Script.checkCodeBytes(heldBytes + bytes);
+      heldBytes += bytes;
+    }
     return code;
   }
 

@@ -19,12 +19,10 @@ final class FunctionBuilder {
   private static final int MAX_VARIABLES = 200;
   private static final int MAX_UPVALUES = 60;
   private static final int MAX_REGISTERS = 250;
-  /** For all functions of a text. Code can be forty times as large as its text. */
-  private static final long MAX_BYTES = 64 << 20;
   private static final int INSTRUCTION_BYTES = 24;
   /** A constant or a variable. */
   private static final int ENTRY_BYTES = 100;
-  private static final int FUNCTION_BYTES = 250;
+  private static final int FUNCTION_BYTES = 500;
   private static final Object NIL = new Object();
 
   /** A part of the text with variables of its own. */
@@ -76,9 +74,11 @@ final class FunctionBuilder {
   private int lastTarget = -1;
   /** The outermost function, which counts the memory of all. */
   private final FunctionBuilder main;
-  private long bytes;
+  private final CodeLimit limit;
+  long bytes;
 
-  FunctionBuilder(FunctionBuilder outer, Lexer lexer, int firstLine) {
+  FunctionBuilder(FunctionBuilder outer, Lexer lexer, int firstLine, CodeLimit limit) {
+    this.limit = limit;
     this.outer = outer;
     this.lexer = lexer;
     this.firstLine = firstLine;
@@ -87,8 +87,8 @@ final class FunctionBuilder {
 
   private void charge(int more) {
     main.bytes += more;
-    if (main.bytes > MAX_BYTES) {
-      throw lexer.error("the compiled code needs more than " + MAX_BYTES + " bytes", 0);
+    if (!limit.allows(main.bytes)) {
+      throw lexer.error(CodeLimit.EXCEEDED, 0);
     }
   }
 
@@ -205,7 +205,7 @@ final class FunctionBuilder {
     if (constants.size() > Instruction.MAX_BX) {
       throw lexer.error("constant table overflow");
     }
-    charge(ENTRY_BYTES);
+    charge(ENTRY_BYTES + (value instanceof LuaString it ? it.size() : 0));
     constants.add(value);
     constantIndexes.put(key, constants.size() - 1);
     return constants.size() - 1;
@@ -362,7 +362,7 @@ final class FunctionBuilder {
   /** A variable that exists after {@link #beginVariables}. */
   void declare(String name) {
     checkLimit(active.size() + declared.size() + 1, MAX_VARIABLES, "local variables");
-    charge(ENTRY_BYTES);
+    charge(ENTRY_BYTES + name.length());
     variables.add(new LocalVariable(name, 0, 0));
     declared.add(variables.size() - 1);
   }

@@ -12,9 +12,11 @@ public final class Parser {
   FunctionBuilder function;
   ExpressionCode code;
   private final Expressions expressions;
+  private final CodeLimit limit;
   private int levels;
 
-  private Parser(byte[] text, String source) {
+  private Parser(byte[] text, String source, CodeLimit limit) {
+    this.limit = limit;
     lexer = new Lexer(text, source);
     expressions = new Expressions(this);
   }
@@ -23,8 +25,8 @@ public final class Parser {
    * @param source the name for errors: {@code @file}, {@code =name}, or the text itself
    * @throws SyntaxError if the text is no program
    */
-  public static Prototype parse(byte[] text, String source) {
-    var parser = new Parser(text, source);
+  public static Prototype parse(byte[] text, String source, CodeLimit limit) {
+    var parser = new Parser(text, source, limit);
     parser.open(0);
     parser.function.isVararg = true;
     parser.lexer.next();
@@ -35,7 +37,7 @@ public final class Parser {
 
   /** Begins an inner function. */
   void open(int line) {
-    function = new FunctionBuilder(function, lexer, line);
+    function = new FunctionBuilder(function, lexer, line, limit);
     code = new ExpressionCode(function);
   }
 

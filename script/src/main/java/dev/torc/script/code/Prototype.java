@@ -14,6 +14,7 @@ public final class Prototype extends Tracked {
   private static final int NAME = 80;
 
   private final LuaString source;
+  private final long codeBytes;
   private final int firstLine;
   private final int[] code;
   private final int[] lines;
@@ -28,6 +29,7 @@ public final class Prototype extends Tracked {
 
   Prototype(FunctionBuilder builder) {
     source = builder.source();
+    codeBytes = builder.bytes;
     firstLine = builder.firstLine;
     code = builder.code();
     lines = builder.lines();
@@ -51,16 +53,9 @@ public final class Prototype extends Tracked {
     return this;
   }
 
-  /** The estimated memory of this function and its inner ones. */
-  public long totalBytes() {
-    long bytes = footprint();
-    for (var constant : constants) {
-      bytes += constant instanceof LuaString it ? NAME + (long) it.size() : 0;
-    }
-    for (var function : functions) {
-      bytes += function.totalBytes();
-    }
-    return bytes;
+  /** The estimated memory of the whole text; 0 for an inner function. */
+  public long codeBytes() {
+    return codeBytes;
   }
 
   @Override

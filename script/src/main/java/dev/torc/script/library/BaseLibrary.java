@@ -1,5 +1,6 @@
 package dev.torc.script.library;
 
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.code.Parser;
 import dev.torc.script.code.SyntaxError;
 import dev.torc.script.machine.Arguments;
@@ -248,7 +249,7 @@ final class BaseLibrary {
     in.machine().spend(COMPILATION_STEPS + text.size());
     in.memory().charge(LEAST_CODE_BYTES + (long) text.size() * CODE_BYTES);
     try {
-      var prototype = Parser.parse(text.array(), name.cText());
+      var prototype = Parser.parse(text.array(), name.cText(), CodeLimit.NEW);
       return new Closure(prototype, in.memory());
     } catch (SyntaxError error) {
       return Arguments.results(null, in.string(error.getMessage()));

@@ -22,6 +22,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibraries;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.ScriptException;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.host.ScriptFlag;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -73,7 +74,7 @@ final class FunctionCommands {
       case FunctionCommand.Load load -> {
         var name = new String[1];
         change(known -> {
-          var library = functions.load(load.code());
+          var library = functions.load(load.code(), CodeLimit.NEW);
           name[0] = library.name();
           boolean mayExist = load.replaces() || isBroadcast;
           return mayExist && holds(known, library) ? known : known.with(library, load.replaces());
@@ -211,7 +212,7 @@ final class FunctionCommands {
   private FunctionLibraries restored(FunctionCommand.Restore restore, FunctionLibraries known, boolean isBroadcast) {
     var next = restore.policy() == FunctionCommand.Policy.FLUSH ? FunctionLibraries.NONE : known;
     for (var text : DumpPayload.readLibraries(restore.payload(), maxBytes)) {
-      var library = functions.load(text);
+      var library = functions.load(text, CodeLimit.NEW);
       if (restore.policy() != FunctionCommand.Policy.REPLACE && next.library(library.name()).isPresent()
           && !(isBroadcast && holds(next, library))) {
         throw new IllegalArgumentException("ERR Library " + library.name() + " already exists");

@@ -8,8 +8,8 @@ import dev.torc.script.FunctionLibraries;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.ScriptException;
 import dev.torc.script.ScriptInput;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.host.ScriptHost;
-import dev.torc.script.value.Sha1;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +63,13 @@ public final class Functions {
   }
 
   /** @throws ScriptException if the text is no library */
-  FunctionLibrary load(Bytes text) {
-    return FunctionLibrary.load(text,
+  FunctionLibrary load(Bytes text, CodeLimit limit) {
+    return known.libraries.all().stream().filter(library -> library.text().equals(text)).findFirst()
+        .orElseGet(() -> compile(text, limit));
+  }
+
+  private FunctionLibrary compile(Bytes text, CodeLimit limit) {
+    return FunctionLibrary.load(text, limit,
         new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, scriptBytes),
         new Loading(SystemClock.nanos() + MOST_LOADING_NANOS));
   }
@@ -94,12 +99,10 @@ public final class Functions {
 
   /** Takes over what the cluster has stored. Its writer may have had a higher limit. */
   void learn(Bytes stored, long read, int maxBytes) {
-    var libraries = FunctionLibraries.NONE;
     int limitBytes = Math.max(maxBytes, stored.size());
     try {
-      for (var text : stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, limitBytes)) {
-        libraries = libraries.with(find(Sha1.of(text.array())).orElseGet(() -> load(text)), false);
-      }
+      var texts = stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, limitBytes);
+      var libraries = FunctionLibraries.stored(texts.stream().map(text -> load(text, CodeLimit.NONE)).toList());
       take(new Known(stored, libraries, true), read);
     } catch (ScriptException | IllegalArgumentException ofAnotherRelease) {
       LOG.warn("this release cannot read the libraries of functions, and keeps those that it has: {}",

@@ -20,6 +20,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.server.InfoReport;
 import dev.torc.verticles.time.SystemClock;
@@ -203,13 +204,13 @@ public final class NodeInterpreter implements Interpreter {
     @Override
     public Optional<Script> script(String sha1, Optional<Bytes> text) {
       onScript();
-      return scripts.find(sha1).or(() -> text.map(scripts::add)).map(Scripts.Known::script);
+      return scripts.find(sha1).or(() -> text.map(it -> scripts.add(it, CodeLimit.NONE))).map(Scripts.Known::script);
     }
 
     @Override
     public Optional<FunctionLibrary> library(String sha1, Optional<Bytes> text) {
       onScript();
-      return functions.find(sha1).or(() -> text.map(functions::load));
+      return functions.find(sha1).or(() -> text.map(it -> functions.load(it, CodeLimit.NONE)));
     }
 
     @Override

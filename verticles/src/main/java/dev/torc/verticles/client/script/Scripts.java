@@ -3,6 +3,7 @@ package dev.torc.verticles.client.script;
 import dev.torc.protocol.Bytes;
 import dev.torc.script.Script;
 import dev.torc.script.ScriptException;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.value.Sha1;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -33,7 +34,7 @@ public final class Scripts {
   }
 
   /** @throws ScriptException if the text is no script */
-  Known add(Bytes text) {
+  Known add(Bytes text, CodeLimit limit) {
     var sha1 = Sha1.of(text.array());
     synchronized (known) {
       var found = known.get(sha1);
@@ -41,7 +42,7 @@ public final class Scripts {
         return found;
       }
     }
-    var script = Script.compile(text);
+    var script = Script.compile(text, limit);
     var added = new Known(text, script);
     synchronized (known) {
       if (known.putIfAbsent(script.sha1(), added) == null) {

@@ -19,6 +19,7 @@ import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.ScriptException;
+import dev.torc.script.code.CodeLimit;
 import dev.torc.script.value.Sha1;
 import dev.torc.verticles.loop.NodeMemory;
 import io.vertx.core.Context;
@@ -68,6 +69,10 @@ final class StoredScripts {
 
   /** Adds the script to the cache of this node. */
   void compile(Bytes text, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
+    compile(text, CodeLimit.NEW, next, failed);
+  }
+
+  private void compile(Bytes text, CodeLimit limit, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
     var cached = text.size() > MOST_HASHED_BYTES
         ? Optional.<Scripts.Known>empty()
         : scripts.find(sha1(text));
@@ -77,7 +82,7 @@ final class StoredScripts {
     }
     threads.submit(context, () -> {
       try {
-        var known = scripts.add(text);
+        var known = scripts.add(text, limit);
         return () -> next.accept(known);
       } catch (ScriptException noScript) {
         return () -> failed.accept(RespValue.error(noScript.getMessage()));
@@ -106,7 +111,8 @@ final class StoredScripts {
     } else {
       requests.request(read(sha), outcome -> {
         if (outcome instanceof Outcome.Found found) {
-          text(found).ifPresentOrElse(text -> compile(text, next, failed), () -> failed.accept(NO_SCRIPT));
+          text(found).ifPresentOrElse(text -> compile(text, CodeLimit.NONE, next, failed),
+              () -> failed.accept(NO_SCRIPT));
         } else {
           failed.accept(OutcomeReplies.error(outcome));
         }

@@ -1,0 +1,30 @@
+package dev.torc.verticles.client.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.script.code.CodeLimit;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StoredCodeTest {
+  @Test
+  void theLimitsOfCodeAndDescriptionsHoldOnlyForNewLibraries() {
+    var large = Bytes.of("#!lua name=a\nredis.register_function('a', function() "
+        + ("do local a" + ",a".repeat(199) + " end ").repeat(3_400) + "end)");
+    var described = Bytes.of("#!lua name=b\nlocal s = 'xxx' for i = 1, 22 do s = s .. s end "
+        + "redis.register_function{function_name='b', callback=function() end, description=s}");
+    var functions = new Functions(256 << 20);
+    assertThatThrownBy(() -> functions.load(large, CodeLimit.NEW)).hasMessageContaining(CodeLimit.EXCEEDED);
+
+    functions.learn(DumpPayload.ofLibraries(List.of(large, described)), functions.nextRead(), 10 << 20);
+
+    var stored = functions.known().libraries();
+    assertThat(stored.functions()).isEqualTo(2);
+    assertThat(stored.with(functions.load(large, CodeLimit.NEW), true).functions()).as("loaded again").isEqualTo(2);
+    assertThatThrownBy(() -> stored.delete("b").with(functions.load(described, CodeLimit.NEW), false))
+        .hasMessageContaining(CodeLimit.EXCEEDED);
+  }
+}
