@@ -118,10 +118,10 @@ public final class NodeLife {
         return start.onJoinAnswer(self.id(), inquiry.join(join.member(), self), SystemClock.now());
       }
       case StartEffect.ChooseBackup choose -> {
-        return start.onBackup(restore.choose(choose.cluster()));
+        return start.onBackup(restore.choose(choose));
       }
       case StartEffect.PrepareRestored prepare -> {
-        restore.prepare();
+        restore.prepare(prepare.nonce());
         return List.of();
       }
       default -> {

@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.membership.Founding;
 import dev.torc.cluster.membership.start.Directory;
+import dev.torc.cluster.membership.start.RestoreId;
 import dev.torc.cluster.membership.start.Start;
 import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.engine.config.EngineException;
@@ -28,14 +29,13 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Fills the empty data directory of a founder from {@code backup.restore}, when {@link Start} says so. All founders
- * derive the same new cluster from the backup's id and from the seeds, and each writes only its own part. All methods
- * block.
+ * derive the same new cluster from the backup's id, the seeds and a nonce, and each writes only its own part. All
+ * methods block.
  */
 final class OwnRestore {
   private static final Logger LOG = LoggerFactory.getLogger(OwnRestore.class);
@@ -65,30 +65,36 @@ final class OwnRestore {
         : Optional.empty();
   }
 
-  /** As {@link StartEffect.ChooseBackup}. Returns the id of the cluster that the backup gives. */
-  OptionalLong choose(long cluster) {
+  Optional<RestoreId> choose(StartEffect.ChooseBackup wanted) {
     if (founders().size() != config.cluster().expect() || founders().stream().noneMatch(this::isSelf)) {
       throw new StartException("torc.backup.restore needs all " + config.cluster().expect()
           + " founders in torc.cluster.seeds, and this node as " + host() + ":" + config.client().port());
     }
     manifest = perform(() -> {
       try (var archive = archive()) {
-        return cluster == 0
+        return wanted.cluster() == 0
             ? archive.named(config.backup().restore())
-            : archive.first(it -> clusterOf(it) == cluster).orElse(null);
+            : archive.first(it -> clusterOf(it, nonceOf(it, wanted)) == wanted.cluster()).orElse(null);
       }
     });
-    return manifest == null ? OptionalLong.empty() : OptionalLong.of(clusterOf(manifest));
+    return Optional.ofNullable(manifest).map(it -> new RestoreId(Long.hashCode(clusterOf(it, 0)), nonceOf(it, wanted)));
+  }
+
+  /** The nonce of the wanted cluster, if it was restored from this backup. */
+  private int nonceOf(BackupManifest backup, StartEffect.ChooseBackup wanted) {
+    int place = founders().stream().map(this::isSelf).toList().indexOf(true);
+    long withoutNonce = Restore.founders(founders(), secret(backup), 0).get(place).id().value();
+    return wanted.self().map(id -> (int) (id.value() ^ withoutNonce)).orElse(0);
   }
 
   /** It continues a download that was interrupted. */
-  void prepare() {
+  void prepare(int nonce) {
     prepared = perform(() -> {
       DirectoryTree.delete(scratch.resolve("nodes"));
       try (var archive = archive()) {
         LOG.info("restoring the backup {} from {}, {} bytes", manifest, archive, manifest.bytes());
         try (var download = BackupDownload.of(archive, manifest, scratch, LOG::warn)) {
-          return new Restore(download.copies(), founders(), scratch.resolve("nodes"), false, secret(manifest),
+          return new Restore(download.copies(), founders(), scratch.resolve("nodes"), false, secret(manifest), nonce,
               this::isSelf).run().getFirst();
         }
       }
@@ -161,8 +167,8 @@ final class OwnRestore {
     return new BackupArchive(config.backup().target(), config.backup()).retrying(LOG::warn);
   }
 
-  private long clusterOf(BackupManifest backup) {
-    return Founding.digest(Restore.founders(founders(), secret(backup)));
+  private long clusterOf(BackupManifest backup, int nonce) {
+    return Founding.digest(Restore.founders(founders(), secret(backup), nonce));
   }
 
   private String secret(BackupManifest backup) {

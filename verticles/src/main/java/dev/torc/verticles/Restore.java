@@ -62,9 +62,10 @@ import java.util.stream.Stream;
  * @param target gets a directory for each new node
  * @param isForced whether to restore although acknowledged writes may be missing
  * @param secret the ids follow from it
+ * @param nonce each id is combined with it by XOR, so one id and the secret give it
  * @param isWritten which of the nodes get a directory
  */
-public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced, String secret,
+public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced, String secret, int nonce,
     Predicate<Seed> isWritten) {
   private static final long MEMORY_BYTES = 512 << 20;
   private static final String DEFAULT = "default";
@@ -82,17 +83,17 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
       ConfiguredPlace place) {}
 
   public Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced) {
-    this(copies, nodes, target, isForced, ClusterKey.drawn(), node -> true);
+    this(copies, nodes, target, isForced, ClusterKey.drawn(), 0, node -> true);
   }
 
   /** The new nodes, before they have formed their cluster. */
-  static List<Member> founders(List<Seed> nodes, String secret) {
+  static List<Member> founders(List<Seed> nodes, String secret, int nonce) {
     var founders = new ArrayList<Member>();
     for (var address : nodes) {
       var hash = BackupArchive.hash(("node " + founders.size() + " " + secret).getBytes(StandardCharsets.UTF_8));
-      founders
-          .add(Member.founding(new NodeId(HexFormat.fromHexDigitsToLong(hash, 0, 16)), "n" + (founders.size() + 1), 0,
-              address.host(), address.port(), address.peerPort(), DEFAULT, DEFAULT, 1));
+      var id = new NodeId(HexFormat.fromHexDigitsToLong(hash, 0, 16) ^ nonce);
+      founders.add(Member.founding(id, "n" + (founders.size() + 1), 0,
+          address.host(), address.port(), address.peerPort(), DEFAULT, DEFAULT, 1));
     }
     return founders;
   }
@@ -225,7 +226,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
 
   private Plan plan(BackupReader reader, FormerCluster former, PolicyTable policies) {
     var old = former.topologies().stream().max(Comparator.comparing(Topology::epoch)).orElseThrow();
-    var members = Founding.formed(founders(nodes, secret), old.terms().replicas());
+    var members = Founding.formed(founders(nodes, secret, nonce), old.terms().replicas());
     var ring = Ring.of(members.stream().map(Member::ringMember).toList(), old.terms().replicas());
     var first = Topology.first(ring);
     var users = old.users().table();

@@ -93,7 +93,7 @@ public final class Start {
   public Start(StartConfig config, RandomGenerator random) {
     this.config = config;
     this.random = random;
-    this.restoring = config.restoresWith().map(others -> new Restoring(config.address(), others));
+    this.restoring = config.restoresWith().map(others -> new Restoring(config.address(), others, random));
   }
 
   /**
@@ -253,9 +253,9 @@ public final class Start {
     }
   }
 
-  /** @param cluster the id that the chosen backup gives; empty if none gives the wanted one */
-  public List<StartEffect> onBackup(OptionalLong cluster) {
-    if (restoring.orElseThrow().onChosen(cluster)) {
+  /** @param found with the nonce of the wanted cluster, if there is one; empty if no backup gives that cluster */
+  public List<StartEffect> onBackup(Optional<RestoreId> found) {
+    if (restoring.orElseThrow().onChosen(found)) {
       close();
     }
     effects.add(new StartEffect.Read());

@@ -50,11 +50,12 @@ public sealed interface StartEffect {
    * Find a backup at the target, and call {@link Start#onBackup}.
    *
    * @param cluster that it must give; 0 for the backup that the configuration names
+   * @param self the id of this node in that cluster, from which its nonce follows
    */
-  record ChooseBackup(long cluster) implements StartEffect {}
+  record ChooseBackup(long cluster, Optional<NodeId> self) implements StartEffect {}
 
   /** Download the chosen backup, and write the part of this node beside its database. The node may run meanwhile. */
-  record PrepareRestored() implements StartEffect {}
+  record PrepareRestored(int nonce) implements StartEffect {}
 
   /** Make that part the content of the directory. The next process completes this before its first round. */
   record InstallRestored() implements StartEffect {}

@@ -41,6 +41,8 @@ class StartTest {
   private long millis;
   /** The cluster that the latest backup gives. */
   private long latest = CLUSTER;
+  private RestoreId waiting;
+  private long processes;
 
   private static Member member(int number, long generation) {
     return at(number, generation, "host" + number);
@@ -121,13 +123,17 @@ class StartTest {
         case StartEffect.ChooseBackup it -> {
           done.add("Choose " + it.cluster());
           effects.addAll(start.onBackup(LongStream.of(latest, CLUSTER)
-              .filter(cluster -> it.cluster() == 0 || it.cluster() == cluster).findFirst()));
+              .filter(cluster -> it.cluster() == 0 || it.cluster() == cluster)
+              .mapToObj(cluster -> new RestoreId((int) cluster, 0)).findFirst()));
         }
         case StartEffect.InstallRestored install -> {
           done.add("Install");
           return done;
         }
-        case StartEffect.Open open -> done.add(open.role() + open.id().map(id -> " as " + id.value()).orElse(""));
+        case StartEffect.Open open -> {
+          open.id().ifPresent(id -> waiting = RestoreId.of(id.value()));
+          done.add(open.role() + open.id().map(id -> " as " + waiting.backup()).orElse(""));
+        }
         case StartEffect.TakeOver it -> done.add("TakeOver " + it.former().generation());
         case StartEffect.Fail it -> done.add("Fail: " + it.reason());
         case StartEffect other -> done.add(other.getClass().getSimpleName());
@@ -374,7 +380,7 @@ class StartTest {
   private void restoresWith(Member... others) {
     var addresses = Stream.of(others).map(Address::of).toList();
     start = new Start(new StartConfig("torc", "n1", Address.of(SELF), addresses, false, Optional.of(addresses)),
-        new SplittableRandom(1));
+        new SplittableRandom(++processes));
   }
 
   private void waitsAs(Member node, long id, long generation) {
@@ -415,8 +421,36 @@ class StartTest {
     latest = 18;
     waitsAs(PEER, latest, 1);
 
-    assertThat(round()).containsExactly("Choose 0", "Close", "Wait", "WAITING as 18", "PrepareRestored", "Close",
-        "Install");
+    assertThat(round()).containsExactly("Choose 0", "Close", "WAITING as 18");
+    waitsAs(PEER, waiting.value(), 1);
+    assertThat(round()).containsExactly("Wait", "PrepareRestored", "Close", "Install");
+  }
+
+  @Test
+  void noProcessRepeatsAnEarlierRestoreEvenIfAFounderStillWaitsForThatOne() {
+    var restores = new ArrayList<RestoreId>();
+    for (int i = 0; i < 10; i++) {
+      restoresWith(PEER);
+      waitsAs(PEER, i % 2 == 0 ? 99 : waiting.value(), 1);
+      assertThat(round()).doesNotContain("PrepareRestored");
+      restores.add(waiting);
+    }
+
+    assertThat(restores).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void foundersAgreeOnTheGreatestNonce() {
+    restoresWith(PEER);
+    waitsAs(PEER, 99, 1);
+    round();
+    waitsAs(PEER, new RestoreId(waiting.backup(), waiting.nonce() - 1).value(), 1);
+    assertThat(round()).containsExactly("Choose 0");
+    var greater = new RestoreId(waiting.backup(), waiting.nonce() + 1);
+    waitsAs(PEER, greater.value(), 1);
+
+    assertThat(round()).endsWith("Install");
+    assertThat(waiting).isEqualTo(greater);
   }
 
   @Test
