@@ -46,9 +46,11 @@ final class ClientCall {
   int guards;
   /** Gets the replies to the commands after the words, for each attempt. */
   Consumer<List<TorcReply>> onAfter;
+  /** The text of its EVALSHA, until the client has stored it in the cluster; else null. */
+  byte[] script;
   /** Whether a node may hold it back for long. */
   boolean blocks;
-  /** Whether it ends a lock, so that it is sent while the client closes. */
+  /** Whether it ends a lock or serves an open call, so that it is sent while the client closes. */
   boolean isCleanup;
   /** Whether its user waits no longer. An attempt that may have taken an element still needs its reply. */
   boolean isCancelled;

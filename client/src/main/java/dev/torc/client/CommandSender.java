@@ -93,7 +93,11 @@ final class CommandSender {
     BiFunction<String, String, TorcCommand> command = (name, first) -> TorcCommand.of(name,
         Stream.concat(Stream.of(first), rest.stream()).toArray());
     var whole = command.apply("EVAL", script);
-    return send(command.apply("EVALSHA", sha1(whole.words[1])), dispatcher::submit).reply()
+    Function<ClientCall, Future<TorcReply>> submit = call -> {
+      call.script = whole.words[1];
+      return dispatcher.submit(call);
+    };
+    return send(command.apply("EVALSHA", sha1(whole.words[1])), submit).reply()
         .recover(failure -> failure instanceof TorcException.Rejected it && it.code().equals("NOSCRIPT")
             ? send(whole, dispatcher::submit).reply()
             : Future.failedFuture(failure));

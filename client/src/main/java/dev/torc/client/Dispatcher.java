@@ -12,6 +12,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -541,12 +542,23 @@ final class Dispatcher implements KnownNode.Owner {
         node.avoid(System.nanoTime());
       }
       repeat(call, error);
+    } else if (call.doubts > 0 && call.script != null && error.code().equals("NOSCRIPT")) {
+      loadAndRepeat(call, error);
     } else if (call.doubts == 0 || call.safety == Safety.READ
         || (call.safety == Safety.EXACTLY_ONCE && !BEFORE_EXECUTION.contains(error.code()))) {
       finish(call, null, error);
     } else {
       finish(call, null, call.failure("an attempt got no reply, and a later one was rejected", error));
     }
+  }
+
+  /** A repetition needs the words of the earlier attempt. As EVAL, it could apply the script twice. */
+  private void loadAndRepeat(ClientCall call, Throwable cause) {
+    var load = new ClientCall(TorcCommand.words("SCRIPT", "LOAD", call.script), null, Safety.READ,
+        Duration.ofNanos(call.leftNanos(System.nanoTime())));
+    load.isCleanup = true;
+    call.script = null;
+    submit(load).onComplete(ended -> context.runOnContext(nothing -> repeat(call, cause)));
   }
 
   private void onDoubt(ClientCall call, Throwable cause) {

@@ -338,4 +338,22 @@ class DispatcherTest {
     }
     assertThat(asked).containsExactly("a", "b", "c", "d", "b");
   }
+
+  @Test
+  void aScriptIsLoadedIfItsRepetitionMeetsANodeWithoutIt() throws InterruptedException {
+    var result = client(PATIENT).eval("return 7", List.of("k"));
+    received.take().socket().close();
+    var repeated = received.take();
+    repeated.answer("-NOSCRIPT No matching script");
+    var next = received.take();
+    assertThat(next.words()).containsExactly("SCRIPT", "LOAD", "return 7");
+    // A late load is also sent to the other node.
+    for (; next.words().contains("LOAD"); next = received.take()) {
+      next.answer("+sha");
+    }
+    next.answer(":7");
+
+    assertThat(next.words()).isEqualTo(repeated.words());
+    assertThat(result.await().asLong()).isEqualTo(7);
+  }
 }
