@@ -19,6 +19,7 @@ import dev.torc.protocol.command.option.Level;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The request of a client to its coordinator. */
 public sealed interface Request {
@@ -371,11 +372,11 @@ public sealed interface Request {
      *
      * @param version each replica that holds the write covers it
      * @param replicas N of the key; 0: the ring's
-     * @param provesReaped if so many replicas lack the write, it was deleted and reaped. Empty for a young write
+     * @param formerHolders how many replicas have held the write; empty if it is too young to be reaped
      */
-    public record Acknowledged(Key key, VersionVector version, int replicas, Optional<Level> provesReaped) {
+    public record Acknowledged(Key key, VersionVector version, int replicas, OptionalInt formerHolders) {
       public Acknowledged(Key key, VersionVector version, int replicas) {
-        this(key, version, replicas, Optional.empty());
+        this(key, version, replicas, OptionalInt.empty());
       }
     }
   }

@@ -3,17 +3,15 @@ package dev.torc.cluster.session;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.command.option.Level;
-import java.util.Arrays;
-import java.util.Collections;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
- * The last writes of a connection, for WAIT. The connection asks the replicas for these writes by their dots. Most
- * clients never send WAIT, so few writes are kept until the first one. A write that was dropped counts with the number
- * of its acknowledgements.
+ * The last writes of a connection, for WAIT. The connection asks the replicas for these writes by their dots. A write
+ * that was dropped counts with the number of its acknowledgements. Most clients never send WAIT. So a connection that
+ * has reached a limit keeps only a few writes, until its next WAIT.
  *
  * <p>
  * A confirmed write stays confirmed. So a client that sends WAIT after each write does not cause questions about all
@@ -21,31 +19,28 @@ import java.util.Map;
  * the client requires more. Dropped writes count in the next answer only.
  */
 public final class RecentWrites {
-  /** How many writes are kept after the first WAIT; the same limit holds for confirmed ones. */
-  public static final int LIMIT = 1_024;
-  private static final int LIMIT_UNASKED = 128;
-  private static final int MOST_WEAK = 256;
-  private static final int MAX_KEY_BYTES = 1_024;
+  static final int MAX_WRITES = 100_000;
+  private static final int FEW_WRITES = 128;
+  /** More are kept only if one WAIT has confirmed them. */
+  private static final int MAX_CONFIRMED = 1_024;
   /** The objects of a kept write, apart from the name of its key. */
   private static final long WRITE_BYTES = 160;
   private static final int NONE_YET = Integer.MAX_VALUE;
 
-  private Key[] keys = new Key[0];
-  private Dot[] dots = new Dot[0];
-  private int limit = LIMIT_UNASKED;
-  private int size;
-  private int longestKeyBytes;
-  private int last = -1;
-  private boolean isWhole = true;
+  private final WeakWrites weak = new WeakWrites();
+  /** The writes since the last WAIT, the eldest first. */
+  private ArrayDeque<Write> unconfirmed = new ArrayDeque<>(0);
+  private LinkedHashMap<Key, Write> confirmed = new LinkedHashMap<>();
+  private long bytes;
+  private int limit = MAX_WRITES;
+  /** The lowest number of acknowledgements of the writes that were dropped since the last WAIT. */
   private int fewest = NONE_YET;
-  private final LinkedHashMap<Key, Dot> confirmed = new LinkedHashMap<>();
-  /** The last write of each key that less than a majority has acknowledged, the eldest first; null if there is none. */
-  private LinkedHashMap<Key, Dot> weak;
   private Figure held = Figure.NONE;
   private Figure synced = Figure.NONE;
 
   /** How many other nodes hold a write, and whether this node does. */
   public record Figure(int others, boolean self) {
+    public static final Figure ZERO = new Figure(0, false);
     static final Figure NONE = new Figure(NONE_YET, true);
 
     public Figure min(Figure other) {
@@ -59,35 +54,33 @@ public final class RecentWrites {
   }
 
   /**
-   * The writes that WAIT asks the replicas for.
-   *
-   * @param atMost an upper limit for the answer, from writes that were dropped
+   * @param acknowledged how many replicas have acknowledged it
+   * @param holders the most replicas that were known to hold it
    */
-  public record Question(Map<Key, Dot> writes, Figure atMost) {}
+  public record Write(Key key, Dot dot, int acknowledged, int holders) {}
+
+  /**
+   * The writes that WAIT asks the replicas for, the eldest first.
+   *
+   * @param acknowledged what their acknowledgements prove
+   * @param atMost an upper limit for the answer, from the other writes
+   */
+  public record Question(List<Write> writes, Figure acknowledged, Figure atMost) {}
+
+  public WeakWrites weak() {
+    return weak;
+  }
 
   /** @param replicas how many replicas had acknowledged it */
   public void wrote(Key key, Dot dot, int replicas) {
-    if (key.bytes().size() > MAX_KEY_BYTES) {
-      wroteMany(replicas);
-      return;
+    if (!unconfirmed.isEmpty() && unconfirmed.getLast().key.equals(key)) {
+      bytes -= bytesOf(unconfirmed.removeLast().key);
     }
-    fewest = Math.min(fewest, replicas);
-    if (last >= 0 && keys[last].equals(key)) {
-      dots[last] = dot;
-      return;
+    unconfirmed.add(new Write(key, dot, replicas, replicas));
+    bytes += bytesOf(key);
+    if (unconfirmed.size() > limit) {
+      keepLast(FEW_WRITES);
     }
-    int place = size < limit ? size : (last + 1) % limit;
-    if (place == keys.length) {
-      int room = Math.min(limit, Math.max(4, 2 * size));
-      keys = Arrays.copyOf(keys, room);
-      dots = Arrays.copyOf(dots, room);
-    }
-    isWhole &= place == size;
-    size = Math.max(size, place + 1);
-    longestKeyBytes = Math.max(longestKeyBytes, key.bytes().size());
-    keys[place] = key;
-    dots[place] = dot;
-    last = place;
   }
 
   /** The writes of an ordered request. */
@@ -102,115 +95,102 @@ public final class RecentWrites {
     }
   }
 
-  /** Less than a majority has acknowledged this write. An ordered request on its key must bring it there first. */
-  public void onWeak(Key key, Dot dot) {
-    weak = weak == null ? new LinkedHashMap<>() : weak;
-    weak.putLast(key, dot);
-    if (weak.size() > MOST_WEAK) {
-      weak.pollFirstEntry();
-    }
-  }
-
-  /** So many replicas include one that has acknowledged, for each write of the connection. */
-  public Level meetingLevel() {
-    return weak == null ? Level.QUORUM : Level.ALL;
-  }
-
-  public boolean hasWeak() {
-    return weak != null && !weak.isEmpty();
-  }
-
-  /** @param sinceHlc older writes are dropped, because each later batch ranks above them */
-  public Map<Key, Dot> weak(long sinceHlc) {
-    while (hasWeak() && weak.firstEntry().getValue().hlc() < sinceHlc) {
-      weak.pollFirstEntry();
-    }
-    return weak == null ? Collections.emptyMap() : Collections.unmodifiableMap(weak);
-  }
-
-  /** A majority holds this version of the key. */
-  public void onMajority(Key key, VersionVector version) {
-    if (weak != null) {
-      weak.computeIfPresent(key, (same, dot) -> version.covers(dot) ? null : dot);
-    }
-  }
-
   /** Writes of more keys than can be kept. Each had at least this many acknowledgements. */
   public void wroteMany(int replicas) {
     fewest = Math.min(fewest, replicas);
-    isWhole = false;
   }
 
-  /**
-   * The client waits for its writes. From now on more of them are kept.
-   *
-   * @param isSafe whether each acknowledged write is on disk
-   */
+  /** @param isSafe whether each acknowledged write is on disk */
   public Question ask(int others, boolean self, boolean onDisk, boolean isSafe) {
-    if (limit < LIMIT) {
-      limit = LIMIT;
-      last = size - 1;
-    }
-    var writes = latest();
     var known = onDisk ? synced : held;
-    var atMost = isWhole
-        ? Figure.NONE
-        : onDisk && !isSafe ? new Figure(0, false) : new Figure(Math.max(0, fewest - 1), fewest > 0);
-    if (known.isEnough(others, self)) {
-      return new Question(writes, known.min(atMost));
+    boolean isKnown = known.isEnough(others, self);
+    var writes = isKnown ? new LinkedHashMap<Key, Write>() : new LinkedHashMap<>(confirmed);
+    latest().forEach(writes::putLast);
+    boolean counts = !onDisk || isSafe;
+    return new Question(List.copyOf(writes.values()),
+        proven(writes.values().stream().mapToInt(Write::acknowledged).min().orElse(NONE_YET), counts),
+        proven(fewest, counts).min(isKnown ? known : Figure.NONE));
+  }
+
+  private static Figure proven(int acknowledged, boolean counts) {
+    if (acknowledged == NONE_YET) {
+      return Figure.NONE;
     }
-    confirmed.forEach(writes::putIfAbsent);
-    return new Question(writes, atMost);
+    return counts && acknowledged > 0 ? new Figure(acknowledged - 1, true) : Figure.ZERO;
   }
 
   /** @param figure the answer to the client about the question's writes */
   public void onAnswer(Question question, Figure figure, boolean onDisk) {
-    for (var write : question.writes.entrySet()) {
-      confirmed.putLast(write.getKey(), write.getValue());
+    int room = Math.max(MAX_CONFIRMED, unconfirmed.isEmpty() ? confirmed.size() : unconfirmed.size());
+    int holders = figure.others + (figure.self ? 1 : 0);
+    keepLast(0);
+    for (var it : question.writes) {
+      var write = new Write(it.key, it.dot, it.acknowledged, Math.max(it.holders, holders));
+      bytes += confirmed.putLast(it.key, write) == null ? bytesOf(it.key) : 0;
     }
-    while (confirmed.size() > LIMIT) {
-      confirmed.pollFirstEntry();
-    }
+    keepConfirmed(room);
     held = onDisk ? held.min(figure) : figure;
-    synced = onDisk ? figure : new Figure(0, false);
-    Arrays.fill(keys, null);
-    size = 0;
-    last = -1;
-    isWhole = true;
+    synced = onDisk ? figure : Figure.ZERO;
+    limit = MAX_WRITES;
     fewest = NONE_YET;
+  }
+
+  /** No later WAIT asks for the confirmed write of this key. */
+  public void remove(Key key) {
+    bytes -= confirmed.remove(key) == null ? 0 : bytesOf(key);
   }
 
   /** The approximate memory that {@link #drop} frees. */
   public long bytes() {
-    return (size + confirmed.size()) * (WRITE_BYTES + longestKeyBytes);
+    return bytes;
   }
 
-  /** Drops the writes that WAIT would ask for. Its next answer counts only the replicas that are known to hold them. */
+  static long bytesOf(Key key) {
+    return WRITE_BYTES + key.bytes().size();
+  }
+
+  /** Drops all but a few writes. */
+  public void shrink() {
+    dropBeyond(FEW_WRITES, MAX_CONFIRMED);
+  }
+
   public void drop() {
-    wroteMany(confirmed.isEmpty() ? fewest : held.others() + 1);
-    confirmed.clear();
-    keys = new Key[0];
-    dots = new Dot[0];
-    size = 0;
-    last = -1;
+    dropBeyond(0, 0);
   }
 
-  public boolean isEmpty() { return fewest == NONE_YET && confirmed.isEmpty(); }
-
-  /** The lowest number of acknowledgements of all writes since the last WAIT, including dropped ones. */
-  public int fewest() {
-    return fewest;
+  /** The next answer counts only the replicas that are known to hold the dropped writes. */
+  private void dropBeyond(int maxUnconfirmed, int maxConfirmed) {
+    if (confirmed.size() > maxConfirmed) {
+      wroteMany(held.others + (held.self ? 1 : 0));
+      keepConfirmed(maxConfirmed);
+    }
+    keepLast(maxUnconfirmed);
   }
 
-  /** Whether {@link #latest} contains all of these writes. */
-  public boolean isWhole() { return isWhole; }
+  /** A collection keeps its capacity, so a large one is copied. */
+  private void keepLast(int count) {
+    boolean wasLarge = unconfirmed.size() > 2 * FEW_WRITES;
+    while (unconfirmed.size() > count) {
+      var dropped = unconfirmed.remove();
+      bytes -= bytesOf(dropped.key);
+      wroteMany(dropped.acknowledged);
+      limit = FEW_WRITES;
+    }
+    unconfirmed = wasLarge ? new ArrayDeque<>(unconfirmed) : unconfirmed;
+  }
+
+  private void keepConfirmed(int count) {
+    boolean wasLarge = confirmed.size() > 2 * count;
+    while (confirmed.size() > count) {
+      remove(confirmed.firstEntry().getKey());
+    }
+    confirmed = wasLarge ? new LinkedHashMap<>(confirmed) : confirmed;
+  }
 
   /** For each key that is kept, the last write since the last WAIT. */
-  public Map<Key, Dot> latest() {
-    var latest = new LinkedHashMap<Key, Dot>();
-    for (int i = 0; i < size; i++) {
-      latest.merge(keys[i], dots[i], (a, b) -> a.compareTo(b) < 0 ? b : a);
-    }
+  public Map<Key, Write> latest() {
+    var latest = new LinkedHashMap<Key, Write>();
+    unconfirmed.forEach(write -> latest.merge(write.key, write, (a, b) -> a.dot.compareTo(b.dot) < 0 ? b : a));
     return latest;
   }
 }

@@ -14,6 +14,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -60,11 +61,35 @@ class ConfirmTranscriptTest extends Transcript {
 
   @Test
   void aReapedWriteCountsForAllReplicas() {
-    var old = new Request.Confirm.Acknowledged(KEY, NEW.version(), 0, Optional.of(Level.QUORUM));
-    ask(new Request.Confirm(List.of(old), 1, true, false, TIMEOUT));
-    says(answer(OWN, 2 + OWN, holds(false)));
-    says(answer(SECOND, 2 + SECOND, holds(false)), reply(new Outcome.Confirmed(2, true, true)));
+    allLackAnOldWriteOf(2);
+    says(answer(0, 5, held(StoredRecord.EMPTY)));
+    says(answer(1, 6, held(StoredRecord.EMPTY)), reply(new Outcome.Confirmed(2, true, true)));
     nothingIsOpen();
+  }
+
+  @Test
+  void replicasThatAreCatchingUpProveNoReaping() {
+    allLackAnOldWriteOf(2);
+    answer(0, 5, held(StoredRecord.EMPTY));
+    says(answer(1, 6, new StoreAnswer.CatchingUp(held(StoredRecord.EMPTY))));
+    says(answer(2, 7, new StoreAnswer.CatchingUp(held(StoredRecord.EMPTY))));
+  }
+
+  @Test
+  void aWriteThatNoMajorityHasHeldMayBeLostAndCountsForNoReplica() {
+    allLackAnOldWriteOf(1);
+    answer(0, 5, held(StoredRecord.EMPTY));
+    says(answer(1, 6, held(StoredRecord.EMPTY)));
+    says(answer(2, 7, held(StoredRecord.EMPTY)), reply(new Outcome.Confirmed(0, false, true)));
+    nothingIsOpen();
+  }
+
+  private void allLackAnOldWriteOf(int formerHolders) {
+    var old = new Request.Confirm.Acknowledged(KEY, NEW.version(), 0, OptionalInt.of(formerHolders));
+    ask(new Request.Confirm(List.of(old), 1, true, false, TIMEOUT));
+    for (int place = 0; place < 3; place++) {
+      says(answer(place, 2 + place, holds(false)), asked(place, 5 + place, fetchWeakly()));
+    }
   }
 
   @Test

@@ -24,6 +24,7 @@ import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.session.RecentWrites;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -35,12 +36,13 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
@@ -71,6 +73,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   private final List<Request> sent = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private int acknowledged = 1;
+  private Outcome confirmed = new Outcome.Confirmed(2, true, true);
   private Outcome read = new Outcome.Found(StoredRecord.EMPTY.replacedBy(Content.of(A), VersionVector.EMPTY, dot), 2,
       0);
 
@@ -142,6 +145,55 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   }
 
   @Test
+  void aSummarizedWriteIsReadAtAllReplicasUntilItExpires() {
+    write();
+    by.writes().weak().summarize();
+    order("other", true);
+    order("a", false);
+    by.writes().weak().expire(dot.hlc() + 1);
+    order("a", false);
+
+    assertThat(kinds()).containsExactly("Write", "Ordered", "Read", "Ordered", "Ordered");
+    assertThat(((Request.Ordered) sent.get(1)).levels()).as("for undeclared keys").isNotEqualTo(ChosenLevels.MAJORITY);
+    assertThat(((Request.Read) sent.get(2)).level()).isEqualTo(Level.ALL);
+  }
+
+  @Test
+  void aSummarizedWriteThatOnlyFallbacksHoldRefusesAnOrderedRequest() {
+    acknowledged = 0;
+    write();
+    by.writes().weak().summarize();
+    order("a", false);
+
+    assertThat(outcomes.getLast()).isInstanceOf(Outcome.Refused.class);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2, 0", "129, 2, 129", "1024, 2, 1024", "1025, 2, 1025", "5000, 2, 5000", "5000, 1, 1024"})
+  void waitConfirmsEachWriteUnlessItsAcknowledgementsAreEnough(int writes, int wanted, int asked) {
+    IntStream.range(0, writes).forEach(i -> by.writes().wrote(Key.of(Bytes.of("k" + i)), dot, 2));
+
+    assertThat(waitFor(wanted)).isEqualTo(RespValue.integer(wanted));
+    assertThat(sent.stream().flatMap(it -> ((Request.Confirm) it).writes().stream()).distinct()).hasSize(asked);
+  }
+
+  @Test
+  void anOldWriteWithoutAHolderFailsOnlyOneWait() {
+    by.writes().wrote(Key.of(A), new Dot(7, 1), 1);
+    confirmed = new Outcome.Confirmed(0, false, true);
+
+    assertThat(waitFor(1)).isEqualTo(RespValue.ZERO);
+    assertThat(by.writes().ask(1, false, false, false).writes()).isEmpty();
+  }
+
+  private RespValue waitFor(int replicas) {
+    var replies = new ArrayList<RespValue>();
+    new WaitCommands(this, requests, true).run(new KeyspaceCommand.Wait(replicas, 0), by.writes(), () -> false,
+        replies::add);
+    return replies.getFirst();
+  }
+
+  @Test
   void aWriteOnAMajorityNeedsNoRead() {
     acknowledged = 2;
     write();
@@ -167,7 +219,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
     requests.ask(ordered("a"), by.withSession(Optional.of(session)), outcomes::add);
 
     assertThat(session.seen(Key.of(A)).covers(dot)).isTrue();
-    assertThat(by.writes().latest()).containsOnly(Map.entry(Key.of(A), dot));
+    assertThat(by.writes().latest().values()).containsOnly(new RecentWrites.Write(Key.of(A), dot, 3, 3));
   }
 
   /** Other time limits rely on the longest time that a request may take. */
@@ -202,6 +254,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
       case Request.Write write -> new Outcome.Written(dot, false, Context.NOTHING, acknowledged);
       case Request.Ordered ordered -> new Outcome.Executed(Bytes.EMPTY,
           List.of(new Outcome.Executed.Version(ordered.keys().getFirst(), VersionVector.of(dot), true)), true, 3);
+      case Request.Confirm confirm -> confirmed;
       default -> read;
     });
   }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.session.RecentWrites.Figure;
+import dev.torc.cluster.session.RecentWrites.Write;
 import dev.torc.cluster.version.Dot;
 import dev.torc.protocol.Bytes;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecentWritesTest {
@@ -20,8 +22,6 @@ class RecentWritesTest {
 
   @Test
   void aClientWithoutWritesHasNothingToWaitFor() {
-    assertThat(writes.isEmpty()).isTrue();
-    assertThat(writes.isWhole()).isTrue();
     assertThat(writes.latest()).isEmpty();
   }
 
@@ -31,44 +31,40 @@ class RecentWritesTest {
     writes.wrote(key(2), new Dot(1, 6), 1);
     writes.wrote(key(1), new Dot(1, 7), 2);
     writes.wrote(key(1), new Dot(1, 8), 2);
-    assertThat(writes.latest()).containsOnly(Map.entry(key(1), new Dot(1, 8)),
-        Map.entry(key(2), new Dot(1, 6)));
-    assertThat(writes.fewest()).isEqualTo(1);
-    assertThat(writes.isWhole()).isTrue();
+    assertThat(writes.latest().values()).map(Write::dot).containsOnly(new Dot(1, 8), new Dot(1, 6));
+    assertThat(writes.ask(1, false, false, false).acknowledged()).isEqualTo(new Figure(0, true));
   }
 
   @Test
-  void moreAreKeptOnceTheClientHasAsked() {
-    for (int i = 0; i < 200; i++) {
-      writes.wrote(key(i), new Dot(1, i + 1), 2);
-    }
+  void beyondTheLimitOnlyAFewAreKeptUntilTheNextAnswer() {
+    IntStream.range(0, RecentWrites.MAX_WRITES + 500).forEach(i -> writes.wrote(key(i), new Dot(1, i + 1), 2));
     assertThat(writes.latest()).hasSize(128);
-    assertThat(writes.isWhole()).isFalse();
-    writes.ask(1, false, false, false);
-    for (int i = 0; i < 2_000; i++) {
-      writes.wrote(key(i), new Dot(1, i + 100), 2);
-    }
-    assertThat(writes.latest()).hasSize(RecentWrites.LIMIT);
+
+    writes.onAnswer(writes.ask(1, false, false, false), new Figure(1, true), false);
+    IntStream.range(0, 2_000).forEach(i -> writes.wrote(key(i), new Dot(2, i + 1), 2));
+    assertThat(writes.latest()).hasSize(2_000);
   }
 
   @Test
-  void whileWholeItHoldsTheLastWriteOfEachKey() {
-    for (long seed = 0; seed < 500; seed++) {
+  void aQuestionAndItsRepetitionHaveTheLastWriteOfEachKey() {
+    for (int seed = 0; seed < 60; seed++) {
       var random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
       var recent = new RecentWrites();
       var expected = new TreeMap<Key, Dot>();
-      for (int i = 1; i < 60; i++) {
-        var key = key(random.nextInt(12));
+      for (int i = 1; i < seed * seed; i++) {
+        var key = key(random.nextInt(seed % 2 == 0 ? 12 : 5_000));
         var dot = new Dot(random.nextInt(3), i);
         recent.wrote(key, dot, 2);
         expected.put(key, dot);
-        if (random.nextInt(30) == 0) {
-          recent.ask(1, false, false, false);
-        }
-        if (recent.isWhole()) {
-          assertThat(new TreeMap<>(recent.latest())).isEqualTo(expected);
-        }
       }
+      for (int repetition = 0; repetition < 3; repetition++) {
+        var question = recent.ask(2, false, false, false);
+        assertThat(question.writes().stream().collect(Collectors.toMap(Write::key, Write::dot))).isEqualTo(expected);
+        assertThat(question.atMost()).isEqualTo(Figure.NONE);
+        recent.onAnswer(question, new Figure(1, true), false);
+      }
+      recent.drop();
+      assertThat(recent.bytes()).isZero();
     }
   }
 
@@ -78,17 +74,17 @@ class RecentWritesTest {
     writes.onAnswer(writes.ask(1, false, false, false), new Figure(1, true), false);
     writes.wrote(key(2), new Dot(1, 6), 2);
     var question = writes.ask(1, false, false, false);
-    assertThat(question.writes()).containsOnlyKeys(key(2));
+    assertThat(question.writes()).map(Write::key).containsOnly(key(2));
     assertThat(question.atMost()).isEqualTo(new Figure(1, true));
-    assertThat(writes.ask(2, false, false, false).writes()).containsOnlyKeys(key(1), key(2));
-    assertThat(writes.ask(0, false, false, false).writes()).containsOnlyKeys(key(1), key(2));
+    assertThat(writes.ask(2, false, false, false).writes()).map(Write::key).containsOnly(key(1), key(2));
+    assertThat(writes.ask(0, false, false, false).writes()).map(Write::key).containsOnly(key(1), key(2));
   }
 
   @Test
   void aHeldWriteIsAskedForAgainIfItMustBeOnDisk() {
     writes.wrote(key(1), new Dot(1, 5), 2);
     writes.onAnswer(writes.ask(1, false, false, false), new Figure(2, true), false);
-    assertThat(writes.ask(1, true, true, false).writes()).containsOnlyKeys(key(1));
+    assertThat(writes.ask(1, true, true, false).writes()).map(Write::key).containsOnly(key(1));
     writes.onAnswer(writes.ask(1, true, true, false), new Figure(1, true), true);
     assertThat(writes.ask(1, true, true, false).writes()).isEmpty();
     assertThat(writes.ask(1, false, false, false).writes()).isEmpty();
@@ -99,6 +95,7 @@ class RecentWritesTest {
     for (int i = 0; i < 200; i++) {
       writes.wrote(key(i), new Dot(1, i + 1), 2);
     }
+    writes.shrink();
     assertThat(writes.ask(2, false, false, false).atMost()).isEqualTo(new Figure(1, true));
     assertThat(writes.ask(2, true, true, true).atMost()).isEqualTo(new Figure(1, true));
     var question = writes.ask(2, true, true, false);
@@ -108,10 +105,9 @@ class RecentWritesTest {
   }
 
   @Test
-  void aLongKeyIsNotKept() {
+  void aLongKeyCountsWithItsSize() {
     writes.wrote(Key.of(Bytes.of("x".repeat(1_025))), new Dot(1, 5), 2);
-    assertThat(writes.latest()).isEmpty();
-    assertThat(writes.ask(2, false, false, false).atMost()).isEqualTo(new Figure(1, true));
+    assertThat(writes.bytes()).isGreaterThan(1_025);
   }
 
   @Test

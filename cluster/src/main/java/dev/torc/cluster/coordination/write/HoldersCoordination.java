@@ -12,11 +12,16 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * Finds the replicas that hold a write. All live replicas are asked. A replica that lacks the write gets the record
  * from one that holds it, and is asked again. The operation ends when enough replicas hold the write, or at its
  * timeout. Until then it asks again at growing intervals. A replica that holds the write is not asked again.
+ *
+ * <p>
+ * An old write may be reaped, which happens only after all replicas have held its deletion. It may also be lost. So it
+ * counts for all replicas only if a majority has held it, and a majority that is not catching up lacks it.
  *
  * <p>
  * This node is counted separately, because the client asks for the number of other replicas. If this node is no
@@ -38,6 +43,8 @@ final class HoldersCoordination extends Coordination {
   private long holders;
   private long lacking;
   private long asked;
+  /** The replicas that lack an old write, although they are not catching up. */
+  private long absent;
   private int self;
 
   HoldersCoordination(Request.Confirm.Acknowledged write, Request.Confirm confirm, ReplyTarget target) {
@@ -70,7 +77,11 @@ final class HoldersCoordination extends Coordination {
     if (answer instanceof StoreAnswer.Confirmed confirmed) {
       onConfirmed(place, confirmed.holds(), context);
     } else if (answer.content() instanceof StoreAnswer.Held held) {
-      onRecord(held.record(), context);
+      if (write.formerHolders().isEmpty() || held.record().version().covers(write.version())) {
+        onRecord(held.record(), context);
+      } else if (!(answer instanceof StoreAnswer.CatchingUp)) {
+        onAbsent(place, context);
+      }
     } else if (answer instanceof StoreAnswer.Merged) {
       askWhether(place, context);
     }
@@ -111,15 +122,22 @@ final class HoldersCoordination extends Coordination {
     } else {
       lacking |= 1L << place;
     }
-    if (holders == 0 && write.provesReaped()
-        .filter(level -> Quorum.of(level, replicas, context.ring()).isReachedBy(lacking)).isPresent()) {
-      // A deletion is reaped only after all replicas have held it.
-      holders = (1L << replicas.size()) - 1;
+    if (holders == 0 && write.formerHolders().isPresent()) {
+      // Only the answer to a fetch shows whether the replica is catching up.
+      ask(place, new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT), context);
     }
     lacking &= ~holders;
     int source = Long.numberOfTrailingZeros(holders);
     if (lacking != 0 && holders != 0 && !has(asked, source)) {
       ask(source, new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT), context);
+    }
+  }
+
+  private void onAbsent(int place, EventContext context) {
+    absent |= 1L << place;
+    if (holders == 0 && 2 * write.formerHolders().orElseThrow() > replicas.owners()
+        && Quorum.of(Level.QUORUM, replicas, context.ring()).isReachedBy(absent)) {
+      holders = (1L << replicas.size()) - 1;
     }
   }
 
@@ -137,7 +155,8 @@ final class HoldersCoordination extends Coordination {
     int wanted = Math.min(confirm.replicas(), replicas.size() - 1);
     boolean enough = others() >= wanted && (isSelf() || !confirm.withSelf());
     boolean told = wanted > 0 || asked == 0 || hasWaited;
-    if (enough && told) {
+    boolean isGone = holders == 0 && Long.bitCount(absent) == replicas.size();
+    if ((enough && told) || isGone) {
       conclude(true, context);
       return true;
     }

@@ -259,7 +259,7 @@ public final class Waits {
           first.keys().forEach(Waits.this::onStocked);
         }
         finish(delivered().orElse(answer));
-      } else if (isRepeated()) {
+      } else if (call.by().requestId().filter(RequestId::hasFinalReply).isPresent()) {
         // The replicas keep this reply for the id. A wait would get nothing, and take the notices of other clients.
         finish(nothing());
       } else {

@@ -271,6 +271,9 @@ public final class KeyRequests {
       teachSession(request, outcome, by);
       learn(request, outcome, by.writes());
       invalidate(request, outcome, usesAnyKey, by);
+      if (by.requestId().isPresent()) {
+        by.requestId().get().onOutcome(outcome);
+      }
       then.accept(outcome);
     });
   }
@@ -412,7 +415,7 @@ public final class KeyRequests {
   private void onWritten(Key key, Terms terms, Dot dot, int acknowledged, RecentWrites writes) {
     writes.wrote(key, dot, acknowledged);
     if (2 * acknowledged <= replicas(terms)) {
-      writes.onWeak(key, dot);
+      writes.weak().onWritten(key, dot, acknowledged);
     }
   }
 }

@@ -34,6 +34,9 @@ import java.util.function.Consumer;
  * </ul>
  */
 final class Prerequisites {
+  private static final Outcome ONLY_HINTED = new Outcome.Refused(Outcome.Reason.BUSY,
+      "a write of this connection may be at fallbacks only, and no memory was left for its key (client.input-limit)");
+
   private final KeyRequests requests;
 
   Prerequisites(KeyRequests requests) {
@@ -44,7 +47,7 @@ final class Prerequisites {
   boolean concern(Request request, ConnectionTerms by) {
     return covered(request).isPresent() || (by.session().isPresent() && isOnElements(request))
         || needsRead(request, by)
-        || ((by.session().isPresent() || by.writes().hasWeak()) && !readKeys(request).isEmpty());
+        || ((by.session().isPresent() || !by.writes().weak().isEmpty()) && !readKeys(request).isEmpty());
   }
 
   /** @param usesAnyKey whether the request may use keys that it does not name */
@@ -57,7 +60,7 @@ final class Prerequisites {
       onElements(request, by.session().get(), by, then);
     } else if (needsRead(request, by)) {
       writeAfterRead((Request.Write) request, by, then);
-    } else if (by.session().isPresent() || by.writes().hasWeak()) {
+    } else if (by.session().isPresent() || !by.writes().weak().isEmpty()) {
       new ToMajority(readKeys(request), by, then,
           () -> askCovering(usesAnyKey ? withWeakBuckets(request, by) : request, usesAnyKey, by, then))
           .begin(usesAnyKey);
@@ -77,7 +80,7 @@ final class Prerequisites {
 
   /** A session has only hashes of its keys, so the executor must find those that it has seen below a majority. */
   private static Request withWeakBuckets(Request request, ConnectionTerms by) {
-    long buckets = by.session().map(Session::bucketsBeyondQuorum).orElse(0L);
+    long buckets = by.session().map(Session::bucketsBeyondQuorum).orElse(0L) | by.writes().weak().buckets();
     return switch (request) {
       case Request.Ordered it when buckets != 0 -> it.with(it.levels().withWeak(buckets));
       case Request.Flush it when buckets != 0 ->
@@ -103,8 +106,13 @@ final class Prerequisites {
     }
 
     private void begin(boolean usesAnyKey) {
-      var weak = by.writes()
-          .weak(Hlc.atMillis(requests.loop().wallMillis() - requests.requirements().maxTimeoutMillis()));
+      var writes = by.writes().weak();
+      writes.expire(Hlc.atMillis(requests.loop().wallMillis() - requests.requirements().maxTimeoutMillis()));
+      if (writes.hasHinted() && named.stream().anyMatch(writes::isSummarized)) {
+        failed.accept(ONLY_HINTED);
+        return;
+      }
+      var weak = writes.exact();
       var keys = new LinkedHashSet<>(named);
       keys.addAll(usesAnyKey ? weak.keySet() : List.of());
       var reads = new ArrayList<Request.Read>();
@@ -114,6 +122,8 @@ final class Prerequisites {
         ofSession.ifPresent(reads::add);
         if (weak.containsKey(key)) {
           reads.add(read.with(read.bound().covering(Context.of(VersionVector.of(weak.get(key))), 0)));
+        } else if (writes.isSummarized(key)) {
+          reads.add(requests.requirements().read(key, Level.ALL, Selected.NONE).withoutValues());
         } else if (ofSession.isEmpty() && !seen(key).isOnQuorum()) {
           collections.add(key);
         }
@@ -127,7 +137,7 @@ final class Prerequisites {
 
     private void onRead(Key key, Outcome outcome) {
       if (outcome instanceof Outcome.Found found) {
-        by.writes().onMajority(key, found.record().version());
+        by.writes().weak().onMajority(key, found.record().version());
         if (found.record().collectionType().isPresent() && (by.session().isEmpty() || !seen(key).isOnQuorum())) {
           collections.add(key);
         }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.path.request;
 
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Causality;
 import dev.torc.protocol.BigEndian;
@@ -23,6 +24,7 @@ public final class RequestId {
   private final OptionalLong untilMillis;
   private Request.Sending sending;
   private boolean isSpent;
+  private boolean hasKeptReply;
 
   public RequestId(long id, long deadlineMillis, boolean isRepeated) {
     this(() -> id, deadlineMillis, isRepeated, OptionalLong.empty());
@@ -60,6 +62,19 @@ public final class RequestId {
   /** Whether an earlier attempt of the client may have been applied. */
   public boolean isRepeated() {
     return sending == Request.Sending.AFTER_LOSS;
+  }
+
+  /** Replicas keep a reply without its versions. */
+  void onOutcome(Outcome outcome) {
+    hasKeptReply |= outcome instanceof Outcome.Executed it && !it.isWhole() && it.versions().isEmpty();
+  }
+
+  /**
+   * Whether each further request with this id gets the last reply. A node repeats a request too, if its executor is
+   * silent.
+   */
+  public boolean hasFinalReply() {
+    return isRepeated() || hasKeptReply;
   }
 
   /** Whether the command is ordered, whatever its level is. With UNTIL, a plain write stays plain. */

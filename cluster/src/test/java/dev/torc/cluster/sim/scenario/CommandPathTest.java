@@ -168,4 +168,24 @@ class CommandPathTest {
     assertThat(schedule.call(client, "LTRIM a 8 -1", "LLEN a")).containsExactly("+OK", ":12");
     assertThat(schedule.cluster.clients().requests() - before).isGreaterThan(1);
   }
+
+  @ParameterizedTest
+  @CsvSource({"BLPOP a 20, RPUSH a job", "BZPOPMIN a 20, ZADD a 1 job", "BLMOVE a b LEFT LEFT 20, RPUSH a job"})
+  void aWaitWithAnIdDoesNotStallAfterItsExecutorWasPassedOver(String wait, String add) {
+    int node = schedule.replicas("a")[1];
+    schedule.withQuickDisks().useAnchors(node);
+    var lost = schedule.hold((from, effect) -> from.index() == node && effect instanceof Effect.Send it
+        && schedule.cluster.indexOf(it.to()) == schedule.replicas("a")[0]);
+    long deadline = schedule.cluster.node(node).moment().wallMillis() + 30_000;
+    var replies = schedule.pipe(schedule.connect(node), "KV.ONCE id " + deadline + " 1 " + wait);
+    schedule.passUntil(() -> schedule.count(Effect.Event.STRONG_HANDED_ON) > 0);
+    lost.drop();
+    schedule.pass(1_000);
+
+    schedule.call(schedule.connect(node), add);
+
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies.getFirst()).endsWith("-1");
+    assertThat(schedule.call(schedule.connect(node), wait).getFirst()).contains("job");
+  }
 }

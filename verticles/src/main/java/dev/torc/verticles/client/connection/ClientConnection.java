@@ -17,12 +17,11 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.memory.Backlog;
 import dev.torc.verticles.client.memory.InputHold;
+import dev.torc.verticles.client.memory.Quotas;
 import dev.torc.verticles.client.memory.Reservation;
-import dev.torc.verticles.client.memory.StrangerHold;
 import dev.torc.verticles.client.reply.LocalEnd;
 import dev.torc.verticles.client.socket.ClientSocket;
 import dev.torc.verticles.client.socket.ReplyOutlet;
-import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
@@ -67,9 +66,8 @@ public final class ClientConnection implements Caller {
   private final ReplyOutlet outlet;
   private final InputHold input;
   private final ReplyHold replies;
-  private final StrangerHold stranger;
-  private final StrangerHold smallInput;
-  private final StrangerHold recentWrites;
+  private final Quotas quotas;
+  private final ClientTimeouts timeouts;
   private final Reservation watched;
   private final Listener listener;
   private final Tracker tracker;
@@ -78,8 +76,6 @@ public final class ClientConnection implements Caller {
   /** The lines of ordered commands that wait for the client to read, or for the end of a pause. */
   private final SequencedSet<Action> afterOutput = new LinkedHashSet<>(0);
   private final boolean isSentinel;
-  private long partialSinceMillis;
-  private long receivedNanos = SystemClock.nanos();
   private boolean flushing;
   private boolean paused;
   /** Whether commands are taken in without being run. */
@@ -103,14 +99,13 @@ public final class ClientConnection implements Caller {
     this.decoder = new RespDecoder(loop.respLimits());
     this.decoder.authenticated(session.identity().isKnown());
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
-    this.stranger = loop.clients().strangerHold();
-    this.smallInput = loop.clients().smallInputHold(loop.limits().inputLimitBytes());
-    this.recentWrites = loop.clients().recentWritesHold(loop.limits().inputLimitBytes() / 2);
+    this.quotas = new Quotas(loop.clients().quotas(), loop.limits().inputLimitBytes());
     this.listener = new Listener(
         isSentinel ? loop.clients().sentinelChannels(socket.isSsl()) : loop.clients().channels(), this,
         Reservation.forChannels(loop.memory()));
     this.tracker = new Tracker(this, loop.clients().trackers(), pipeline);
     this.outlet = new ReplyOutlet(socket, client, this::onSent);
+    this.timeouts = new ClientTimeouts(loop.limits(), session, outlet);
     var memory = loop.memory();
     this.input = new InputHold(memory, () -> loop.run(this::onInputGranted), () -> loop.run(this::onAheadGranted));
     this.replies = new ReplyHold(memory.replies().share(() -> loop.run(this::onReplyGranted)), memory.sizes(),
@@ -285,49 +280,24 @@ public final class ClientConnection implements Caller {
     flushLater();
   }
 
-  /**
-   * Closes a connection that is silent for too long, stops in the middle of a command, or reads none of its replies.
-   */
   void onTick(long nowMillis) {
-    var limits = loop.limits();
-    long idle = limits.idleTimeoutMillis();
-    long patience = limits.commandTimeoutMillis();
-    long unread = limits.unreadTimeoutMillis();
+    if (!closed && !session.terms.writes().weak().isEmpty()) {
+      session.terms.writes().weak().expire(loop.oldestRequestHlc());
+      quotas.fit(session.terms.writes());
+    }
     checkHangUp();
-    if (idle > 0 && !commands.isHeld() && !listener.isActive() && !messages.isMonitor() && pipeline.isEmpty()
-        && outlet.unsentBytes() == 0 && nowMillis - session.lastActiveMillis > idle) {
-      LOG.debug("closing {}: idle", session.address);
+    boolean isIdle = !commands.isHeld() && !listener.isActive() && !messages.isMonitor() && pipeline.isEmpty();
+    if (timeouts.hasExpired(nowMillis, isIdle, paused)) {
       drop();
-    } else if (patience > 0 && !paused && partialSinceMillis > 0 && nowMillis - partialSinceMillis > patience) {
-      LOG.debug("closing {}: a command was not completed in time", session.address);
-      drop();
-    } else if (!session.identity().isKnown() && limits.loginTimeoutMillis() > 0
-        && nowMillis - session.unknownSinceMillis > limits.loginTimeoutMillis()) {
-      LOG.debug("closing {}: it has not logged in in time", session.address);
-      drop();
-    } else if (unread > 0 && outlet.unsentBytes() > 0 && stalledMillis() > unread) {
-      LOG.info("closing {}: for {} ms it has read none of its replies, and sent nothing", session.address, unread);
-      drop();
-    } else if (paused && session.identity().isKnown() && millisSinceReceived() > PAUSE_MILLIS
+    } else if (paused && session.identity().isKnown() && timeouts.silentMillis() > PAUSE_MILLIS
         && (outlet.unsentBytes() > 0 || !commands.awaitsAdmission())) {
       readAhead();
     }
   }
 
-  /**
-   * The milliseconds for which the client has neither read nor sent, though it has replies to read or a command to
-   * complete. 0 if the client waits for this node. From any thread.
-   */
+  /** From any thread. */
   long stalledMillis() {
-    boolean unread = outlet.unsentBytes() > 0;
-    if (!unread && (partialSinceMillis == 0 || paused)) {
-      return 0;
-    }
-    return unread ? Math.min(millisSinceReceived(), outlet.stalledMillis()) : millisSinceReceived();
-  }
-
-  private long millisSinceReceived() {
-    return (SystemClock.nanos() - receivedNanos) / 1_000_000;
+    return timeouts.stalledMillis(paused);
   }
 
   /** The memory for replies that this connection holds. From any thread. */
@@ -347,7 +317,8 @@ public final class ClientConnection implements Caller {
       return;
     }
     session.lastActiveMillis = loop.nowMillis();
-    receivedNanos = SystemClock.nanos();
+    long receivedNanos = SystemClock.nanos();
+    timeouts.onReceived(receivedNanos);
     if (loop.pauses().isWakingMaster(receivedNanos) && !isClusterClient()) {
       abort();
       return;
@@ -431,7 +402,7 @@ public final class ClientConnection implements Caller {
       while (!closing.isBegun() && mayRun()) {
         var words = commands.hasDeferred() ? commands.takeDeferred() : decoder.next();
         if (words != null) {
-          partialSinceMillis = 0;
+          timeouts.onDecoded(false);
           commands.onCommand(words, startNanos);
         } else if (fed && backlog.bytes() > 0) {
           giveWay();
@@ -452,33 +423,22 @@ public final class ClientConnection implements Caller {
     readsAhead = (readsAhead || commands.isWaiting()) && !isAheadFull() && hasRoomAhead();
     pauseOrResume();
     watchWait();
-    countStranger();
+    countMemory();
   }
 
-  /** Memory is scarce for a client that has not logged in. Small input of other clients has a wide limit. */
-  private void countStranger() {
-    boolean isStranger = !session.identity().isKnown() && !closed;
-    if (!stranger.fits(isStranger ? decoder.bufferedBytes() + backlog.bytes() + unsentBytes() : 0)) {
+  private void countMemory() {
+    if (closed) {
+      return;
+    }
+    quotas.fit(session.terms.writes());
+    boolean isStranger = !session.identity().isKnown();
+    if (!quotas.fitsStranger(isStranger ? decoder.bufferedBytes() + backlog.bytes() + unsentBytes() : 0)) {
       LOG.info("closing {}: clients that have not logged in hold too much memory", session.address);
       drop();
-    } else if (!smallInput.fits(closed ? 0 : uncountedBytes())) {
+    } else if (!quotas.fitsInput(decoder.bufferedBytes(), backlog.bytes())) {
       LOG.warn("closing {}: incomplete commands of all clients take more than client.input-limit", session.address);
       drop();
     }
-  }
-
-  private void countRecentWrites() {
-    var writes = session.terms.writes();
-    if (!closed && !recentWrites.fits(writes.bytes())) {
-      writes.drop();
-      recentWrites.fits(0);
-    }
-  }
-
-  /** The input for which the connection does not wait for memory. */
-  private long uncountedBytes() {
-    return Math.min(ByteBudget.LARGE_BYTES, decoder.bufferedBytes())
-        + Math.min(ByteBudget.LARGE_BYTES, backlog.bytes());
   }
 
   /** Other connections of the event loop come before the next chunk of a long backlog. */
@@ -503,9 +463,8 @@ public final class ClientConnection implements Caller {
       end();
       return;
     }
-    boolean partial = decoder.bufferedBytes() > 0;
+    timeouts.onDecoded(decoder.bufferedBytes() > 0);
     input.onPartial(decoder);
-    partialSinceMillis = !partial ? 0 : partialSinceMillis > 0 ? partialSinceMillis : session.lastActiveMillis;
   }
 
   private boolean mayRun() {
@@ -534,7 +493,7 @@ public final class ClientConnection implements Caller {
     if (pause && !paused) {
       socket.pause();
     } else if (!pause && paused) {
-      partialSinceMillis = partialSinceMillis > 0 ? loop.nowMillis() : 0;
+      timeouts.onResumed(loop.nowMillis());
       socket.resume();
     }
     paused = pause;
@@ -678,8 +637,7 @@ public final class ClientConnection implements Caller {
     if (!write()) {
       return;
     }
-    countStranger();
-    countRecentWrites();
+    countMemory();
     onOutput();
     if (closing.isBegun() && pipeline.isEmpty() && outlet.isFree()) {
       closing.onAnswered(outlet.unsentBytes() == 0);
@@ -750,9 +708,7 @@ public final class ClientConnection implements Caller {
     backlog.clear();
     input.close();
     replies.close();
-    stranger.fits(0);
-    smallInput.fits(0);
-    recentWrites.fits(0);
+    quotas.close();
     loop.onClosed(this);
     onOutput();
   }

@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.path.order.Admission;
+import dev.torc.cluster.time.Hlc;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.error.Errors;
@@ -50,6 +51,7 @@ public final class ClientLoop {
   private final Queue<Runnable> deliveries = new LinkedBlockingQueue<>();
   private final LoopBacklog undelivered;
   private final ClientSettings limits;
+  private final long maxTimeoutMillis;
   private final RespLimits respLimits;
   private final ClientRegistry clients;
   private final CommandParser parser;
@@ -77,6 +79,7 @@ public final class ClientLoop {
     this.users = users;
     this.context = vertx.getOrCreateContext();
     this.limits = config.client();
+    this.maxTimeoutMillis = config.request().maxTimeoutMillis();
     this.doors = ClientDoor.of(config);
     this.host = config.bind();
     this.respLimits = new RespLimits(limits.maxBulkBytes(), limits.maxMultibulk(), limits.maxInlineBytes());
@@ -252,6 +255,11 @@ public final class ClientLoop {
   /** Wall time at the last tick, which is exact enough for idle times. */
   long nowMillis() {
     return nowMillis;
+  }
+
+  /** A request that began before this time has timed out. */
+  long oldestRequestHlc() {
+    return Hlc.atMillis(turn.wallMillis() - maxTimeoutMillis);
   }
 
   UserTable users() {

@@ -6,7 +6,7 @@ import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.verticles.client.memory.CommandQueue;
-import dev.torc.verticles.client.memory.StrangerHold;
+import dev.torc.verticles.client.memory.Quotas;
 import dev.torc.verticles.client.socket.AcceptGate;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,6 @@ import java.util.function.ToLongFunction;
 public final class ClientRegistry {
   /** So many connections may be open for a moment beyond the limit, until they are refused. */
   public static final int REFUSED = 64;
-  private static final long FREE_INPUT_BYTES = 2 << 10;
   private static final List<String> PAUSED_AS_WRITES = List.of("eval", "evalsha", "fcall", "publish", "spublish");
 
   private final ConcurrentSkipListMap<Long, ClientConnection> connections = new ConcurrentSkipListMap<>();
@@ -45,9 +44,7 @@ public final class ClientRegistry {
   private final Polls polls = new Polls();
   private final Census census = new Census(channels, polls);
   private final Monitors monitors = new Monitors(channels);
-  private final AtomicLong strangerBytes = new AtomicLong();
-  private final AtomicLong smallInputBytes = new AtomicLong();
-  private final AtomicLong recentWriteBytes = new AtomicLong();
+  private final Quotas.Shared quotas = new Quotas.Shared();
   private volatile int limit;
   private volatile boolean isProtected;
   private volatile boolean isIsolated;
@@ -117,18 +114,8 @@ public final class ClientRegistry {
     return monitors;
   }
 
-  StrangerHold strangerHold() {
-    return new StrangerHold(strangerBytes);
-  }
-
-  /** @param limitBytes for all connections together */
-  StrangerHold smallInputHold(long limitBytes) {
-    return new StrangerHold(smallInputBytes, FREE_INPUT_BYTES, limitBytes);
-  }
-
-  /** @param limitBytes for the writes that all connections keep for WAIT */
-  StrangerHold recentWritesHold(long limitBytes) {
-    return new StrangerHold(recentWriteBytes, FREE_INPUT_BYTES, limitBytes);
+  Quotas.Shared quotas() {
+    return quotas;
   }
 
   /** Whether clients of other machines are refused while the default user needs no password. */

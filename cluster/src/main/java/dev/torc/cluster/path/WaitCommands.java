@@ -1,0 +1,136 @@
+package dev.torc.cluster.path;
+
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.path.request.InParts;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.session.RecentWrites;
+import dev.torc.cluster.session.RecentWrites.Figure;
+import dev.torc.cluster.session.RecentWrites.Question;
+import dev.torc.cluster.session.RecentWrites.Write;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.command.KeyspaceCommand;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * WAIT and WAITAOF. A long wait is a series of requests of one second each. When the client disconnects, the series
+ * ends.
+ *
+ * <p>
+ * Many writes are confirmed in parts, the latest first. Their acknowledgements answer for the further parts if they are
+ * enough, or if the time has ended.
+ */
+public final class WaitCommands {
+  private static final long AT_ONCE_MILLIS = 1_000;
+  /** Stands for a timeout of 0, which means no limit. */
+  private static final long LONGEST_MILLIS = 3_600_000;
+
+  private final Requests shell;
+  private final KeyRequests requests;
+  private final boolean isSafe;
+
+  /** @param isSafe whether the cluster syncs writes to the disk before it acknowledges them */
+  public WaitCommands(Requests shell, KeyRequests requests, boolean isSafe) {
+    this.shell = shell;
+    this.requests = requests;
+    this.isSafe = isSafe;
+  }
+
+  public void run(KeyspaceCommand.Wait wait, RecentWrites writes, BooleanSupplier isLeaving,
+      Consumer<RespValue> reply) {
+    new Wait(figure(wait.replicas(), false), false, wait.timeoutMillis(), writes, isLeaving,
+        it -> reply.accept(RespValue.integer(it.others()))).ask();
+  }
+
+  public void run(KeyspaceCommand.WaitAof wait, RecentWrites writes, BooleanSupplier isLeaving,
+      Consumer<RespValue> reply) {
+    new Wait(figure(wait.replicas(), wait.local()), true, wait.timeoutMillis(), writes, isLeaving,
+        it -> reply.accept(RespValue.array(RespValue.integer(it.self() ? 1 : 0), RespValue.integer(it.others()))))
+        .ask();
+  }
+
+  private static Figure figure(long others, boolean self) {
+    return new Figure(Math.clamp(others, 0, Integer.MAX_VALUE), self);
+  }
+
+  private long steadyMillis() {
+    return requests.loop().nanos() / 1_000_000;
+  }
+
+  /** One such command. */
+  private final class Wait {
+    private final RecentWrites writes;
+    private final Question question;
+    private final Figure wanted;
+    private final boolean onDisk;
+    private final long endsAtMillis;
+    private final BooleanSupplier isLeaving;
+    private final Consumer<Figure> reply;
+    /** The old writes of the parts in which a write has no holder. Such a write would fail each later WAIT. */
+    private final List<Write> gone = new ArrayList<>(0);
+    /** So many first writes of the question are not confirmed yet. */
+    private int left;
+    private Figure figure;
+
+    private Wait(Figure asked, boolean onDisk, long timeoutMillis, RecentWrites writes, BooleanSupplier isLeaving,
+        Consumer<Figure> reply) {
+      this.writes = writes;
+      this.question = writes.ask(asked.others(), asked.self(), onDisk, isSafe);
+      this.wanted = asked.min(question.atMost());
+      this.onDisk = onDisk;
+      this.endsAtMillis = steadyMillis()
+          + (timeoutMillis == 0 ? LONGEST_MILLIS : Math.min(timeoutMillis, LONGEST_MILLIS));
+      this.isLeaving = isLeaving;
+      this.reply = reply;
+      this.left = question.writes().size();
+      this.figure = question.atMost();
+    }
+
+    private void ask() {
+      var part = question.writes().subList(Math.max(0, left - InParts.MAX_WRITES), left);
+      var asked = part.stream().map(it -> new Request.Confirm.Acknowledged(it.key(), VersionVector.of(it.dot()),
+          requests.requirements().replicas(it.key()), isOld(it) ? OptionalInt.of(it.holders()) : OptionalInt.empty()));
+      shell.request(new Request.Confirm(asked.toList(), wanted.others(), wanted.self(), onDisk,
+          Math.clamp(endsAtMillis - steadyMillis(), 1, AT_ONCE_MILLIS)), outcome -> onOutcome(part, outcome));
+    }
+
+    private boolean isOld(Write write) {
+      return write.dot().hlc() < requests.reapableHlc();
+    }
+
+    /** Redis has no error for these commands. If no other node can be asked, the reply counts none. */
+    private void onOutcome(List<Write> part, Outcome outcome) {
+      if (!(outcome instanceof Outcome.Confirmed confirmed)) {
+        reply.accept(Figure.ZERO);
+        return;
+      }
+      var found = new Figure(confirmed.others(), confirmed.self());
+      var acknowledged = question.acknowledged();
+      boolean hasTime = steadyMillis() < endsAtMillis && !isLeaving.getAsBoolean();
+      if (confirmed.isAll()) {
+        part.stream().filter(it -> found.equals(Figure.ZERO) && isOld(it)).forEach(gone::add);
+        figure = figure.min(found);
+        left -= part.size();
+      }
+      if (confirmed.isAll() && left == 0) {
+        answer(figure);
+      } else if (hasTime && !(confirmed.isAll() && wanted.min(acknowledged).equals(wanted))) {
+        ask();
+      } else {
+        answer(figure.min(part.size() == question.writes().size() ? found : acknowledged));
+      }
+    }
+
+    private void answer(Figure answer) {
+      writes.onAnswer(question, answer, onDisk);
+      gone.forEach(it -> writes.remove(it.key()));
+      reply.accept(answer);
+    }
+  }
+}
