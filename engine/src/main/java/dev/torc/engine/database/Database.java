@@ -400,9 +400,12 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     close(null);
   }
 
-  /** Called after a failed write. This opening accepts no further write, and its actors are not used again. */
+  /**
+   * Called after a failed write. This opening accepts no further write, and its actors are not used again. A stall is
+   * no failure, because it has written nothing.
+   */
   public void fail(Exception cause) {
-    if (state() == DiskState.FAILED) {
+    if (state() == DiskState.FAILED || cause instanceof RocksDBException refused && WriteStall.isOne(refused)) {
       return;
     }
     isFailedByReading = damage().note("a file", cause);
@@ -426,11 +429,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
         writing.on(open);
       }
     } catch (RocksDBException cause) {
-      if (WriteStall.isOne(cause)) {
-        LOG.debug("the write of each second is delayed, because RocksDB stalls writes", cause);
-      } else {
-        fail(cause);
-      }
+      fail(cause);
     } finally {
       leave();
     }

@@ -3,6 +3,7 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.fetch;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
@@ -17,6 +18,7 @@ import dev.torc.engine.Scratch;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.StorageShard;
 import dev.torc.engine.config.DiskState;
+import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -93,6 +95,15 @@ class WriteStallTest {
     }
     assertThat(engine.figures().disk()).isEqualTo(DiskState.OK);
     assertThat(shard.holdsWrites()).as("the next stall has its whole time again").isFalse();
+  }
+
+  @Test
+  void metadataThatMeetsAStallIsRefusedAndTheDatabaseLives() throws Exception {
+    assertThatThrownBy(() -> engine.save("topology", new byte[1])).isInstanceOf(EngineException.class);
+    var disk = engine.figures().disk();
+    rocks().continueBackgroundWork();
+    assertThat(disk).isEqualTo(DiskState.OK);
+    assertThat(writes.getLast().get(60, TimeUnit.SECONDS).getFirst()).isInstanceOf(Stored.class);
   }
 
   /** Time passes twenty times slower than on this machine, so that a slow machine does not exceed a time limit. */
