@@ -26,6 +26,7 @@ import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.transfer.TransferException;
 import java.security.Security;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.AutoComplete.GenerateCompletion;
@@ -57,7 +58,8 @@ public final class Main implements Runnable {
   public static void main(String[] arguments) {
     followHostNames();
     Map<String, String> environment = System.getenv();
-    System.exit(commandLine(NODE, NodeLauncher.ofThisProcess(Main.class, environment), environment).execute(arguments));
+    var launcher = NodeLauncher.ofThisProcess(Main.class, environment);
+    System.exit(commandLine(NODE, launcher, environment, arguments).execute(arguments));
   }
 
   /**
@@ -69,24 +71,29 @@ public final class Main implements Runnable {
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
-  static CommandLine commandLine(NodeStarter starter, NodeLauncher launcher, Map<String, String> environment) {
-    return new CommandLine(new Main()).setCommandName(ProgramName.asCalled())
-        .addSubcommand(new UpCommand(launcher, environment))
-        .addSubcommand(new DownCommand())
-        .addSubcommand(new StatusCommand()).addSubcommand(new OkToStopCommand()).addSubcommand(new HotCommand())
-        .addSubcommand(new PartitionCommand())
-        .addSubcommand(new HealCommand())
-        .addSubcommand(new NodeCommand(starter, environment)).addSubcommand(new RehearseCommand(starter))
-        .addSubcommand(new JoinCommand(starter, environment)).addSubcommand(new ReplaceCommand(starter, environment))
-        .addSubcommand(new LeaveCommand()).addSubcommand(new RemoveCommand()).addSubcommand(new WeightCommand())
-        .addSubcommand(new ReplicasCommand()).addSubcommand(new TopologyCommand())
-        .addSubcommand(new CertificatesCommand()).addSubcommand(new CheckConfigCommand())
-        .addSubcommand(new GenerateCompletion()).addSubcommand(new BackupCommand())
-        .addSubcommand(new BackupsCommand()).addSubcommand(new RestoreCommand())
-        .addSubcommand(new ImportCommand(starter))
-        .addSubcommand(new ExportCommand(starter)).addSubcommand(new ProfileCommand())
-        .setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
+  static CommandLine commandLine(NodeStarter starter, NodeLauncher launcher, Map<String, String> environment,
+      String... arguments) {
+    var all = List.<Object>of(new UpCommand(launcher, environment), new DownCommand(), new StatusCommand(),
+        new OkToStopCommand(), new HotCommand(), new PartitionCommand(), new HealCommand(),
+        new NodeCommand(starter, environment), new RehearseCommand(starter), new JoinCommand(starter, environment),
+        new ReplaceCommand(starter, environment), new LeaveCommand(), new RemoveCommand(), new WeightCommand(),
+        new ReplicasCommand(), new TopologyCommand(), new CertificatesCommand(), new CheckConfigCommand(),
+        new GenerateCompletion(), new BackupCommand(), new BackupsCommand(), new RestoreCommand(),
+        new ImportCommand(starter), new ExportCommand(starter), new ProfileCommand());
+    var root = new CommandLine(new Main()).setCommandName(ProgramName.asCalled());
+    needed(all, arguments.length == 0 ? "" : arguments[0]).forEach(root::addSubcommand);
+    return root.setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
         .setExecutionExceptionHandler(Main::fail);
+  }
+
+  /**
+   * Picocli reads the options of each command that it gets, which delays the start. Only the help, the completion and
+   * the archive of classes need all commands.
+   */
+  private static List<Object> needed(List<Object> all, String name) {
+    var named = all.stream().filter(it -> !(it instanceof GenerateCompletion || it instanceof RehearseCommand))
+        .filter(it -> it.getClass().getAnnotation(Command.class).name().equals(name)).toList();
+    return named.isEmpty() ? all : named;
   }
 
   @Override

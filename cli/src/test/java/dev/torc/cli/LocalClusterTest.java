@@ -167,7 +167,7 @@ class LocalClusterTest {
   private int torc(String... arguments) {
     var outWriter = new StringWriter();
     var errWriter = new StringWriter();
-    int exit = Main.commandLine(config -> Future.failedFuture("not here"), launcher, Map.of())
+    int exit = Main.commandLine(config -> Future.failedFuture("not here"), launcher, Map.of(), arguments)
         .setOut(new PrintWriter(outWriter, true)).setErr(new PrintWriter(errWriter, true)).execute(arguments);
     out = outWriter.toString();
     err = errWriter.toString();

@@ -108,8 +108,8 @@ class NodeCommandTest {
     int exit = Main.commandLine(config -> {
       started.add(config);
       return Future.failedFuture(failure);
-    }, new NodeLauncher(List.of("false"), List.of(), List.of()), Map.of()).setOut(new PrintWriter(outWriter, true))
-        .setErr(new PrintWriter(errWriter, true)).execute(arguments);
+    }, new NodeLauncher(List.of("false"), List.of(), List.of()), Map.of(), arguments)
+        .setOut(new PrintWriter(outWriter, true)).setErr(new PrintWriter(errWriter, true)).execute(arguments);
     out = outWriter.toString();
     err = errWriter.toString();
     return exit;
