@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
@@ -58,17 +59,24 @@ class DiskFaultTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void noFaultOfADiskLosesAnAcknowledgedKeyInSilence() throws Exception {
-    var process = start(CLASS_PATH, TestSize.of(2, Integer.MAX_VALUE), Long.getLong("disk.seed", 1),
-        System.getProperty("disk.groups", "."));
-    try (var output = process.inputReader(StandardCharsets.UTF_8)) {
-      var lines = output.lines().toList();
-      assertThat(lines).noneMatch(line -> line.startsWith(FAILED));
-      assertThat(process.waitFor()).as(String.join("\n", lines)).isZero();
-      var groups = lines.stream().map(RAN::matcher).filter(Matcher::matches).toList();
+    var processes = new ArrayList<Process>();
+    try {
+      // One process keeps only one core busy.
+      for (int replicas : List.of(1, 3)) {
+        processes.add(start(CLASS_PATH, TestSize.of(2, Integer.MAX_VALUE), Long.getLong("disk.seed", 1),
+            System.getProperty("disk.groups", "."), replicas));
+      }
+      var groups = new ArrayList<Matcher>();
+      for (var process : processes) {
+        var lines = process.inputReader(StandardCharsets.UTF_8).lines().toList();
+        assertThat(lines).noneMatch(line -> line.startsWith(FAILED));
+        assertThat(process.waitFor()).as(String.join("\n", lines)).isZero();
+        lines.stream().map(RAN::matcher).filter(Matcher::matches).forEach(groups::add);
+      }
       assertThat(groups).isNotEmpty();
       System.out.printf("disk faults: %d of %d cases in %d groups%n", sum(groups, 1), sum(groups, 2), groups.size());
     } finally {
-      process.destroyForcibly().waitFor();
+      processes.forEach(process -> process.destroyForcibly().onExit().join());
     }
   }
 
@@ -78,7 +86,8 @@ class DiskFaultTest {
   void theCasesFindTheMutant(DiskMutant mutant) throws Exception {
     var classes = Files.createDirectory(directory.resolve("mutant"));
     mutant.compile(classes, CLASS_PATH);
-    var process = start(classes + File.pathSeparator + CLASS_PATH, Integer.MAX_VALUE, 1, mutant.groups());
+    var process = start(classes + File.pathSeparator + CLASS_PATH, Integer.MAX_VALUE, 1, mutant.groups(),
+        mutant.groups().endsWith("with 1") ? 1 : 3);
     try (var output = process.inputReader(StandardCharsets.UTF_8)) {
       var found = output.lines().filter(line -> line.startsWith(FAILED) && line.contains("Assertion")).findFirst();
       System.out.println(mutant + ": " + found.orElse("not found"));
@@ -94,12 +103,15 @@ class DiskFaultTest {
         .limit(TestSize.of(4, Integer.MAX_VALUE));
   }
 
-  private Process start(String classPath, int perGroup, long seed, String groups) throws IOException {
+  private Process start(String classPath, int perGroup, long seed, String groups, int replicas) throws IOException {
     var java = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "--enable-native-access=ALL-UNNAMED", "-Xmx512m", "-XX:+UseSerialGC", "-cp", classPath,
-        DiskFaults.class.getName(), Integer.toString(perGroup), Long.toString(seed), groups);
+        "--enable-native-access=ALL-UNNAMED", "-Xmx512m", "-XX:+UseSerialGC",
+        "-XX:TieredStopAtLevel=" + TestSize.of(1, 4), "-cp", classPath,
+        DiskFaults.class.getName(), Integer.toString(perGroup), Long.toString(seed), groups,
+        Integer.toString(replicas));
     java.environment().put("LD_PRELOAD", library.resolve("filestops.so").toString());
-    java.environment().put("DISK_ROOT", directory.toRealPath().toString());
+    java.environment().put("DISK_ROOT",
+        Files.createDirectory(directory.resolve("r" + replicas)).toRealPath().toString());
     return java.redirectErrorStream(true).start();
   }
 

@@ -63,33 +63,28 @@ final class DiskFaults {
   private Path killed;
   private Path stopped;
 
-  private DiskFaults(Path root, int count, String[] arguments) {
+  private DiskFaults(Path root, String[] arguments) {
     this.disk = new Disk(root);
-    this.count = count;
+    this.count = Integer.parseInt(arguments[3]);
     this.perGroup = Integer.parseInt(arguments[0]);
     this.seed = Long.parseLong(arguments[1]);
     this.groups = Pattern.compile(arguments[2]);
   }
 
-  /** @param arguments the most cases of a group, a seed, and a pattern for the names of the groups */
+  /** @param arguments the most cases of a group, a seed, a pattern for the groups, and the number of replicas */
   public static void main(String[] arguments) throws IOException {
     // The threads of an open engine would keep the process alive.
     Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
       cause.printStackTrace(System.out);
       Runtime.getRuntime().halt(1);
     });
-    for (int count : new int[] {1, 3}) {
-      if (arguments[2].matches("[^|]*with [^" + count + "]")) {
-        continue;
-      }
-      var faults = new DiskFaults(Path.of(System.getenv("DISK_ROOT")), count, arguments);
-      faults.fill();
-      faults.stopStarts();
-      faults.stopSalvages();
-      faults.stopLeaving();
-      faults.tearTails();
-      faults.harmFiles();
-    }
+    var faults = new DiskFaults(Path.of(System.getenv("DISK_ROOT")), arguments);
+    faults.fill();
+    faults.stopStarts();
+    faults.stopSalvages();
+    faults.stopLeaving();
+    faults.tearTails();
+    faults.harmFiles();
   }
 
   private void fill() throws IOException {
