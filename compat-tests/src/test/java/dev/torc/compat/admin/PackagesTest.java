@@ -272,12 +272,12 @@ class PackagesTest {
       }
     }
     assertThat(commands).isGreaterThan(5);
-    var text = script.toString().replace("deploy/torc status", torc + " status --port " + port);
+    var text = script.toString();
     for (int node = 0; node < 3; node++) {
       text = text.replace("-p " + (7001 + node) + " ", "-p " + (port + node % nodes) + " ");
     }
-    assertThat(text).doesNotContain("-p 700", "deploy/");
-    return text;
+    assertThat(text).doesNotContain("-p 700").doesNotContainPattern("deploy/(?!torc status)");
+    return text.replace("deploy/torc status", torc + " status --port " + port);
   }
 
   static void assumeRoot() {
