@@ -12,7 +12,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures detection in clusters of up to a thousand nodes: its cost, its speed, and that no live node becomes down.
@@ -22,7 +21,7 @@ class DetectionScaleTest {
   private static final double LOSS = 0.05;
 
   @ParameterizedTest
-  @ValueSource(ints = {10, 100, 1_000})
+  @MethodSource("powersOfTen")
   void newsReachesAllInRoundsThatGrowAsTheLogarithmAndADeathInTenSecondsForAFewBytes(int size) {
     var net = GossipNet.standing(size, size, GossipNet.defaults("torc", size));
     net.loss = LOSS;
@@ -47,6 +46,10 @@ class DetectionScaleTest {
     assertThat(down).isLessThan(10_000);
     assertThat(news / 1_000.0).isLessThan(2 + Math.log(size) / Math.log(2));
     assertThat(downs(net)).isEqualTo(size - 1);
+  }
+
+  static IntStream powersOfTen() {
+    return TestSize.of(IntStream.of(10, 100), IntStream.of(10, 100, 1_000));
   }
 
   static long untilDownEverywhere(GossipNet net, GossipNet.Node dead) {
@@ -102,7 +105,7 @@ class DetectionScaleTest {
   }
 
   static IntStream sizes() {
-    return TestSize.of(IntStream.of(5, 60, 300), IntStream.of(5, 60, 300, 1_000));
+    return TestSize.of(IntStream.of(5, 60), IntStream.of(5, 60, 300, 1_000));
   }
 
   /** The votes of such a minute must also end. Otherwise they would keep a thousand nodes busy long after it. */

@@ -21,10 +21,11 @@ import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class GossiperTest {
 
@@ -220,8 +221,12 @@ class GossiperTest {
     net.nodes.forEach(a -> net.nodes.forEach(b -> assertThat(a.gossiper.alive(b.id)).isTrue()));
   }
 
+  static IntStream sizes() {
+    return TestSize.of(IntStream.of(10, 30), IntStream.of(10, 30, 100));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {10, 30, 100})
+  @MethodSource("sizes")
   @Tag("system")
   void theyAgreeInRoundsThatGrowAsTheLogarithm(int nodes) {
     GossipNet net = new GossipNet(nodes + 1, GossipNet.defaults("c", nodes));

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Seeds;
@@ -60,6 +61,7 @@ class CollectionSimulationTest {
       assertThat(broken).isEmpty();
       return;
     }
-    Seeds.of(10, isFit).forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
+    Seeds.of(TestSize.of(5, 10), isFit)
+        .forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -34,7 +35,7 @@ class LivenessTest {
   void theClientsOfGoodNodesGetNoErrorBesideOneSickNode() {
     var broken = new TreeMap<String, Map<Invariant, String>>();
     long number = Long.getLong("sim.from", 1);
-    for (long seed : seeds(2 * ALL.length).toArray()) {
+    for (long seed : seeds(TestSize.of(1, 2) * ALL.length).toArray()) {
       var sickness = ALL[(int) (number % ALL.length)];
       broken.put("-Dsim.from=" + number++ + " " + sickness, Liveness.run(seed, sickness, Mutant.NONE));
     }

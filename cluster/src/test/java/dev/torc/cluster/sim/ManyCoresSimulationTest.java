@@ -3,6 +3,7 @@ package dev.torc.cluster.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
@@ -63,7 +64,7 @@ class ManyCoresSimulationTest {
   private static void check(BiFunction<Long, ManyCores, Map<Invariant, String>> run) {
     var failures = new TreeMap<Long, Map<Invariant, String>>();
     int relayed = 0;
-    for (long seed : Seeds.of(10).toArray()) {
+    for (long seed : Seeds.of(TestSize.of(4, 10)).toArray()) {
       var cores = new ManyCores(seed);
       failures.put(seed, run.apply(seed, cores));
       relayed += cores.relayed;

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -29,7 +30,7 @@ class OutlineSimulationTest {
 
   @Test
   void outlinesBreakNothingThatWasPromised() {
-    Seeds.of(10).forEach(seed -> {
+    Seeds.of(TestSize.of(5, 10)).forEach(seed -> {
       var stores = new OmitsValues();
 
       var result = Simulation.run(seed, stores, false, seed % 2 == 0);

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeSet;
@@ -17,7 +18,7 @@ class ReplayTest {
   @Tag("system")
   void theLegendNamesEachFormThatALineOfATraceHas() {
     var signs = new TreeSet<String>();
-    for (long seed = 1; seed <= 5; seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 5); seed++) {
       Simulation.run(seed, true).trace()
           .forEach(line -> signs.add(line.replaceFirst(TIME_AND_NODE, "").split("[ \\[]", 2)[0]));
     }

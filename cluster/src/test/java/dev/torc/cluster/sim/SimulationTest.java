@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs whole clusters, each on one thread. {@code -Dsim.seeds=N} runs N seeds instead of 60, {@code -Dsim.from=N}
+ * Runs whole clusters, each on one thread. {@code -Dsim.seeds=N} runs N seeds instead of 30, {@code -Dsim.from=N}
  * starts with seed N, and {@code -Dsim.seed=N} runs one seed and prints its trace.
  */
 public class SimulationTest {
@@ -42,7 +42,7 @@ public class SimulationTest {
     long strong = 0;
     long strongSucceeded = 0;
     var announced = new EnumMap<Effect.Event, Integer>(Effect.Event.class);
-    for (var result : runAll(Seeds.of(60))) {
+    for (var result : runAll(Seeds.of(TestSize.of(30, 60)))) {
       requests += result.requests();
       succeeded += result.succeeded();
       strong += result.strong();

@@ -10,9 +10,11 @@ import dev.torc.cluster.sim.scenario.LostDisks.Law;
 import java.util.EnumMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Any number of disks is lost, and no write with them in silence: {@link LostDisks}. */
+@Tag("system")
 class LostDisksSimulationTest {
   private static final int MUTANT_SEEDS = 60;
 
