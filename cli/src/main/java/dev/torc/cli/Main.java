@@ -58,8 +58,8 @@ public final class Main implements Runnable {
   public static void main(String[] arguments) {
     followHostNames();
     Map<String, String> environment = System.getenv();
-    var commands = subcommands(NODE, NodeLauncher.ofThisProcess(Main.class, environment), environment);
-    System.exit(commandLine(needed(commands, arguments)).execute(arguments));
+    var launcher = NodeLauncher.ofThisProcess(Main.class, environment);
+    System.exit(commandLine(NODE, launcher, environment, arguments).execute(arguments));
   }
 
   /**
@@ -71,36 +71,29 @@ public final class Main implements Runnable {
     Security.setProperty("networkaddress.cache.negative.ttl", "0");
   }
 
-  static CommandLine commandLine(NodeStarter starter, NodeLauncher launcher, Map<String, String> environment) {
-    return commandLine(subcommands(starter, launcher, environment));
-  }
-
-  private static CommandLine commandLine(List<Object> subcommands) {
+  static CommandLine commandLine(NodeStarter starter, NodeLauncher launcher, Map<String, String> environment,
+      String... arguments) {
+    var all = List.<Object>of(new UpCommand(launcher, environment), new DownCommand(), new StatusCommand(),
+        new OkToStopCommand(), new HotCommand(), new PartitionCommand(), new HealCommand(),
+        new NodeCommand(starter, environment), new RehearseCommand(starter), new JoinCommand(starter, environment),
+        new ReplaceCommand(starter, environment), new LeaveCommand(), new RemoveCommand(), new WeightCommand(),
+        new ReplicasCommand(), new TopologyCommand(), new CertificatesCommand(), new CheckConfigCommand(),
+        new GenerateCompletion(), new BackupCommand(), new BackupsCommand(), new RestoreCommand(),
+        new ImportCommand(starter), new ExportCommand(starter), new ProfileCommand());
     var root = new CommandLine(new Main()).setCommandName(ProgramName.asCalled());
-    subcommands.forEach(root::addSubcommand);
+    needed(all, arguments.length == 0 ? "" : arguments[0]).forEach(root::addSubcommand);
     return root.setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
         .setExecutionExceptionHandler(Main::fail);
   }
 
-  private static List<Object> subcommands(NodeStarter starter, NodeLauncher launcher, Map<String, String> environment) {
-    return List.of(new UpCommand(launcher, environment), new DownCommand(), new StatusCommand(), new OkToStopCommand(),
-        new HotCommand(), new PartitionCommand(), new HealCommand(), new NodeCommand(starter, environment),
-        new RehearseCommand(starter), new JoinCommand(starter, environment), new ReplaceCommand(starter, environment),
-        new LeaveCommand(), new RemoveCommand(), new WeightCommand(), new ReplicasCommand(), new TopologyCommand(),
-        new CertificatesCommand(), new CheckConfigCommand(), new GenerateCompletion(), new BackupCommand(),
-        new BackupsCommand(), new RestoreCommand(), new ImportCommand(starter), new ExportCommand(starter),
-        new ProfileCommand());
-  }
-
   /**
-   * Picocli reads all options of its commands by reflection, which delays each start. So it gets only the named one.
-   * The completion describes all commands, and the rehearsal loads the classes of all.
+   * Picocli reads the options of each command that it gets, which delays the start. Only the help, the completion and
+   * the archive of classes need all commands.
    */
-  private static List<Object> needed(List<Object> commands, String[] arguments) {
-    var named = commands.stream().filter(it -> !(it instanceof GenerateCompletion || it instanceof RehearseCommand))
-        .filter(it -> arguments.length > 0 && it.getClass().getAnnotation(Command.class).name().equals(arguments[0]))
-        .toList();
-    return named.isEmpty() ? commands : named;
+  private static List<Object> needed(List<Object> all, String name) {
+    var named = all.stream().filter(it -> !(it instanceof GenerateCompletion || it instanceof RehearseCommand))
+        .filter(it -> it.getClass().getAnnotation(Command.class).name().equals(name)).toList();
+    return named.isEmpty() ? all : named;
   }
 
   @Override
