@@ -22,6 +22,7 @@ import dev.torc.engine.database.MetadataCopies;
 import dev.torc.engine.database.OutdatedDatabase;
 import dev.torc.engine.database.SetAside;
 import dev.torc.engine.database.SyncTimes;
+import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.files.DatabaseIds;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DisksFile;
@@ -384,6 +385,11 @@ public final class RocksEngine implements AutoCloseable {
     } finally {
       lock.close();
     }
+  }
+
+  /** Whether {@link #save} was refused only because flushes or compactions are behind. */
+  public static boolean isStall(EngineException refused) {
+    return WriteStall.isOne(refused.getCause());
   }
 
   void stopUpkeep() {

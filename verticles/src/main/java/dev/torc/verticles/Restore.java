@@ -161,7 +161,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
         key.take(ClusterKey.drawn(),
             Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
-          save(node, plan);
+          node.save(() -> save(node, plan));
           key.keepIn(unfinished.resolve(node.member().name()));
         }
       } finally {

@@ -17,6 +17,7 @@ import dev.torc.verticles.config.Seed;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,7 +31,7 @@ class NewNodeTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    node = new NewNode(Restore.founders(List.of(Seed.parse("127.0.0.1:7001")), "secret").getFirst(), directory,
+    node = new NewNode(Restore.founders(List.of(Seed.parse("127.0.0.1:7001")), "secret", 0).getFirst(), directory,
         64 << 20, ReplicaCounts.of(PolicyTable.EMPTY));
   }
 
@@ -57,9 +58,18 @@ class NewNodeTest {
     while (!filled.isDone() && node.engine().figures().batches() < attempts) {
       Thread.onSpinWait();
     }
+    var saves = new AtomicInteger();
+    var saved = CompletableFuture.runAsync(() -> node.save(() -> {
+      saves.incrementAndGet();
+      node.engine().save("votes", new byte[1]);
+    }), Thread::startVirtualThread);
+    while (!saved.isDone() && saves.get() < 2) {
+      Thread.onSpinWait();
+    }
     boolean hasWaited = !filled.isDone();
     rocks.continueBackgroundWork();
     filled.get();
+    saved.get();
 
     assertThat(hasWaited).isTrue();
     assertThat(node.engine().liveKeys()).hasValue(40);

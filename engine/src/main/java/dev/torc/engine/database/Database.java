@@ -405,7 +405,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
    * no failure, because it has written nothing.
    */
   public void fail(Exception cause) {
-    if (state() == DiskState.FAILED || cause instanceof RocksDBException refused && WriteStall.isOne(refused)) {
+    if (state() == DiskState.FAILED || WriteStall.isOne(cause)) {
       return;
     }
     isFailedByReading = damage().note("a file", cause);

@@ -15,7 +15,8 @@ public final class WriteStall extends RocksDBException {
   }
 
   /** Whether RocksDB refused a write because it would have had to wait. */
-  static boolean isOne(RocksDBException cause) {
-    return cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.Incomplete;
+  public static boolean isOne(Throwable cause) {
+    return cause instanceof RocksDBException refused && refused.getStatus() != null
+        && refused.getStatus().getCode() == Status.Code.Incomplete;
   }
 }
