@@ -7,7 +7,7 @@ import dev.torc.cluster.ring.Topology;
 
 /**
  * What an {@link Agreement} asks of its shell. The shell performs the effects in their order. If a write fails, it
- * drops the later effects of that event.
+ * drops the later effects of that event. A change that has ended in them gets an uncertain result.
  */
 public sealed interface TopologyEffect {
 

@@ -286,6 +286,17 @@ public final class Topologies {
       }
     } catch (EngineException failed) {
       LOG.warn("this node cannot vote on the topology, because its disk refuses writes: {}", failed.getMessage());
+      effects.forEach(this::endInDoubt);
+    }
+  }
+
+  /** The agreement ends each change once. So its client needs an answer also if a write before that has failed. */
+  private void endInDoubt(TopologyEffect effect) {
+    if (effect instanceof TopologyEffect.Ended ended) {
+      end(ended.change(), new TopologyRequest.Result.Unanswered());
+    } else if (effect instanceof TopologyEffect.Recovered recovered) {
+      end(recovered.change(), new TopologyRequest.Result.Refused(
+          "the recovery takes effect when the disk of this node accepts writes again"));
     }
   }
 

@@ -74,6 +74,19 @@ class TopologiesTest {
   }
 
   @Test
+  void aChangeIsAnsweredAlthoughItsEpochCannotBeStored() {
+    var node = memberOf(3);
+    node.request(CHANGE, results::add);
+    node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
+    node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
+    disk.isFailing = true;
+    node.onMessage(SECOND, new TopologyMessage.Accepted(lastQuestion()));
+
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Unanswered.class);
+  }
+
+  @Test
   void aMemberVotesOnlyAfterItHasStoredTheEpochBefore() {
     var node = memberOf(3);
     var next = CHANGE.change().on(disk.topology).orElseThrow();
