@@ -102,7 +102,7 @@ public final class Tables implements AutoCloseable {
       var tables = Tuning.tables(directory);
       var handles = new ArrayList<ColumnFamilyHandle>();
       var db = RocksDB.open(tuning.options(), directory.toString(), tuning.families(tables), handles);
-      return new Tables(tuning, db, tables, handles, config.writeSync()).withOthers();
+      return new Tables(tuning, db, tables, handles, config.writeSync()).withOthers().withHeldFiles();
     } catch (RocksDBException failed) {
       tuning.close();
       throw failed;
@@ -128,6 +128,16 @@ public final class Tables implements AutoCloseable {
       tuning.close();
       throw failed;
     }
+  }
+
+  /** A process that has ended during a copy may leave more flushed files than the usual limit allows. */
+  private Tables withHeldFiles() {
+    try {
+      follow(flushedFiles() >= LevelZero.MAX_HELD_FILES ? LevelZero.DRAINING : LevelZero.USUAL);
+    } catch (RocksDBException notNow) {
+      // The next call of paceCompactions repeats it.
+    }
+    return this;
   }
 
   /** If a table cannot be read, it may have such a key. */
@@ -487,8 +497,11 @@ public final class Tables implements AutoCloseable {
 
   /** Follows {@link LevelZero}. Called once a second. */
   public synchronized void paceCompactions(long usableBytes) throws RocksDBException {
-    var wanted = levelZero.next(looksOfCopy.getAndUpdate(looks -> Math.max(0, looks - 1)) > 0, flushedFiles(),
-        figure(Table.RECORDS, "compaction-pending") > 0, usableBytes / room().blobFileBytes());
+    follow(levelZero.next(looksOfCopy.getAndUpdate(looks -> Math.max(0, looks - 1)) > 0, flushedFiles(),
+        figure(Table.RECORDS, "compaction-pending") > 0, usableBytes / room().blobFileBytes()));
+  }
+
+  private synchronized void follow(LevelZero wanted) throws RocksDBException {
     if (wanted != levelZero || !isLevelZeroSet) {
       levelZero = wanted;
       isLevelZeroSet = false;
