@@ -53,6 +53,16 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
+  void aPipelinedWaitHoldsNoWritesBeyondTheirBudget() {
+    var write = "MSET"
+        + IntStream.range(0, 400).mapToObj(i -> " " + "k".repeat(1_000) + i + " v").collect(Collectors.joining());
+    IntStream.range(0, 4).forEach(i -> assertThat(client.ask(write)).isEqualTo("+OK"));
+
+    assertThat(client.askAll(write, "WAITAOF 1 0 0")).containsExactly("+OK", "[:0, :0]");
+    assertThat(client.ask("DEL" + words("k".repeat(1_000), 400))).isEqualTo(":400");
+  }
+
+  @Test
   void aLargeCommandHoldsNothingAfterAnyKindOfReply() {
     for (var command : List.of("SET k " + MIB + " " + MIB, "NOSUCH " + MIB, "ECHO " + MIB, "AUTH " + MIB)) {
       client.ask(command);

@@ -283,7 +283,7 @@ public final class ClientConnection implements Caller {
   void onTick(long nowMillis) {
     if (!closed && !session.terms.writes().weak().isEmpty()) {
       session.terms.writes().weak().expire(loop.oldestRequestHlc());
-      quotas.fit(session.terms.writes());
+      countWrites();
     }
     checkHangUp();
     boolean isIdle = !commands.isHeld() && !listener.isActive() && !messages.isMonitor() && pipeline.isEmpty();
@@ -426,11 +426,17 @@ public final class ClientConnection implements Caller {
     countMemory();
   }
 
+  void countWrites() {
+    if (!closed) {
+      quotas.fit(session.terms.writes());
+    }
+  }
+
   private void countMemory() {
     if (closed) {
       return;
     }
-    quotas.fit(session.terms.writes());
+    countWrites();
     boolean isStranger = !session.identity().isKnown();
     if (!quotas.fitsStranger(isStranger ? decoder.bufferedBytes() + backlog.bytes() + unsentBytes() : 0)) {
       LOG.info("closing {}: clients that have not logged in hold too much memory", session.address);

@@ -501,6 +501,8 @@ final class CommandDispatch {
         return;
       }
       if (awaited == this && CommandHandler.mayWaitLong(command)) {
+        // WAIT holds the writes until its reply, even if the connection drops them later.
+        connection.countWrites();
         kept.charge(InputHold.bytesOf(words));
         keptBytes = InputHold.bytesOf(words);
         arguments.release();
