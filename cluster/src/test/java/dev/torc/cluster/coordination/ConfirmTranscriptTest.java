@@ -10,7 +10,10 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +50,16 @@ class ConfirmTranscriptTest extends Transcript {
     says(answer(SECOND, 6, merged()), asked(SECOND, 7, isHeld()));
     says(answer(SECOND, 7, holds(true)), reply(new Outcome.Confirmed(1, true, true)));
     nothingIsOpen();
+  }
+
+  @Test
+  void aReplicaDoesNotGetTheVersionOfACollectionWithoutItsElements() {
+    var root = StoredRecord.EMPTY.replacedBy(Content.emptied(ValueType.HASH, 1), VersionVector.EMPTY,
+        NEW.version().greatest());
+    ask(confirm(1));
+    answer(SECOND, 2 + SECOND, holds(false));
+    answer(OWN, 2 + OWN, holds(true));
+    says(answer(OWN, 5, held(root)));
   }
 
   @Test

@@ -141,8 +141,10 @@ final class HoldersCoordination extends Coordination {
     }
   }
 
+  /** The record of a collection has its version without its elements. So only hints and repairs bring such a write. */
   private void onRecord(StoredRecord record, EventContext context) {
-    for (int i = 0; i < replicas.size(); i++) {
+    boolean isWhole = record.collectionType().isEmpty();
+    for (int i = 0; isWhole && i < replicas.size(); i++) {
       if (has(lacking, i) && !has(asked, i) && context.isLive(replicas.nodes().get(i))) {
         ask(i, new StoreStep.Merge(write.key(), record), context);
       }
