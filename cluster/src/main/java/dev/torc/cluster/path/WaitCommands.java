@@ -24,16 +24,20 @@ import java.util.function.Consumer;
  *
  * <p>
  * Many writes are confirmed in parts, the latest first. Their acknowledgements answer for the further parts if they are
- * enough, or if the time has ended.
+ * enough. After the timeout, the further parts are only counted, for about a second. Then acknowledgements answer too.
  */
 public final class WaitCommands {
   private static final long AT_ONCE_MILLIS = 1_000;
   /** Stands for a timeout of 0, which means no limit. */
   private static final long LONGEST_MILLIS = 3_600_000;
+  private static final long COUNT_MILLIS = 250;
+  /** Each write of a part takes a place of the coordinator. The commands of an event loop share about so many. */
+  private static final int SHARED_WRITES = 2 * InParts.MAX_WRITES;
 
   private final Requests shell;
   private final KeyRequests requests;
   private final boolean isSafe;
+  private int openParts;
 
   /** @param isSafe whether the cluster syncs writes to the disk before it acknowledges them */
   public WaitCommands(Requests shell, KeyRequests requests, boolean isSafe) {
@@ -67,7 +71,6 @@ public final class WaitCommands {
   private final class Wait {
     private final RecentWrites writes;
     private final Question question;
-    private final Figure wanted;
     private final boolean onDisk;
     private final long endsAtMillis;
     private final BooleanSupplier isLeaving;
@@ -76,6 +79,7 @@ public final class WaitCommands {
     private final List<Write> gone = new ArrayList<>(0);
     /** So many first writes of the question are not confirmed yet. */
     private int left;
+    private Figure wanted;
     private Figure figure;
 
     private Wait(Figure asked, boolean onDisk, long timeoutMillis, RecentWrites writes, BooleanSupplier isLeaving,
@@ -93,11 +97,14 @@ public final class WaitCommands {
     }
 
     private void ask() {
-      var part = question.writes().subList(Math.max(0, left - InParts.MAX_WRITES), left);
+      openParts++;
+      int size = Math.clamp(SHARED_WRITES / openParts, 1, InParts.MAX_WRITES);
+      var part = question.writes().subList(Math.max(0, left - size), left);
+      long minMillis = part.size() == question.writes().size() ? 1 : COUNT_MILLIS;
       var asked = part.stream().map(it -> new Request.Confirm.Acknowledged(it.key(), VersionVector.of(it.dot()),
           requests.requirements().replicas(it.key()), isOld(it) ? OptionalInt.of(it.holders()) : OptionalInt.empty()));
       shell.request(new Request.Confirm(asked.toList(), wanted.others(), wanted.self(), onDisk,
-          Math.clamp(endsAtMillis - steadyMillis(), 1, AT_ONCE_MILLIS)), outcome -> onOutcome(part, outcome));
+          Math.clamp(endsAtMillis - steadyMillis(), minMillis, AT_ONCE_MILLIS)), outcome -> onOutcome(part, outcome));
     }
 
     private boolean isOld(Write write) {
@@ -106,6 +113,7 @@ public final class WaitCommands {
 
     /** Redis has no error for these commands. If no other node can be asked, the reply counts none. */
     private void onOutcome(List<Write> part, Outcome outcome) {
+      openParts--;
       if (!(outcome instanceof Outcome.Confirmed confirmed)) {
         reply.accept(Figure.ZERO);
         return;
@@ -115,15 +123,21 @@ public final class WaitCommands {
       boolean hasTime = steadyMillis() < endsAtMillis && !isLeaving.getAsBoolean();
       if (confirmed.isAll()) {
         part.stream().filter(it -> found.equals(Figure.ZERO) && isOld(it)).forEach(gone::add);
-        figure = figure.min(found);
-        left -= part.size();
-      }
-      if (confirmed.isAll() && left == 0) {
-        answer(figure);
-      } else if (hasTime && !(confirmed.isAll() && wanted.min(acknowledged).equals(wanted))) {
+      } else if (hasTime) {
         ask();
+        return;
       } else {
-        answer(figure.min(part.size() == question.writes().size() ? found : acknowledged));
+        wanted = wanted.min(found);
+      }
+      figure = figure.min(found);
+      left -= part.size();
+      if (left == 0) {
+        answer(figure);
+      } else if (wanted.min(acknowledged).equals(wanted) || isLeaving.getAsBoolean()
+          || steadyMillis() >= endsAtMillis + AT_ONCE_MILLIS) {
+        answer(figure.min(acknowledged));
+      } else {
+        ask();
       }
     }
 

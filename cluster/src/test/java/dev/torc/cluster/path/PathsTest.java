@@ -63,7 +63,8 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   private final PolicyTable policies = PolicyTable.EMPTY
       .with(Bytes.of("merge:"), policy(Optional.empty(), Optional.of(KvCommand.Mode.MERGE)))
       .with(Bytes.of("count:"), policy(Optional.of(KvCommand.Conflict.COUNTER), Optional.empty()));
-  private final Loop loop = new KernelLoop(new SimKernel(1, false), () -> new Moment(0, 1_700_000_000_000L),
+  private final SimKernel kernel = new SimKernel(1, false);
+  private final Loop loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 1_700_000_000_000L),
       new SplittableRandom(1), Runnable::run);
   private final KeyRequests requests = new KeyRequests(loop, this, this,
       new Requirements(Level.SLOPPY, Level.SLOPPY, 60_000, () -> policies), () -> RING, 3_600_000, this);
@@ -73,6 +74,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   private final List<Request> sent = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private int acknowledged = 1;
+  private boolean isOneDown;
   private Outcome confirmed = new Outcome.Confirmed(2, true, true);
   private Outcome read = new Outcome.Found(StoredRecord.EMPTY.replacedBy(Content.of(A), VersionVector.EMPTY, dot), 2,
       0);
@@ -178,6 +180,22 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   }
 
   @Test
+  void manyWaitsLeaveRoomInTheCoordinatorAndCountTheLiveReplicasAtTheirTimeout() {
+    isOneDown = true;
+    var waits = new WaitCommands(this, requests, true);
+    var replies = new ArrayList<RespValue>();
+    for (int client = 0; client < 50; client++) {
+      var writes = new RecentWrites();
+      IntStream.range(0, 1_500).forEach(i -> writes.wrote(Key.of(Bytes.of("k" + i)), dot, 1));
+      waits.run(new KeyspaceCommand.Wait(2, 500), writes, () -> false, replies::add);
+    }
+
+    assertThat(sent.stream().mapToInt(it -> ((Request.Confirm) it).writes().size()).sum()).isLessThan(10_000);
+    kernel.runUntil(kernel.now() + 1_000);
+    assertThat(replies).hasSize(50).containsOnly(RespValue.integer(1));
+  }
+
+  @Test
   void anOldWriteWithoutAHolderFailsOnlyOneWait() {
     by.writes().wrote(Key.of(A), new Dot(7, 1), 1);
     confirmed = new Outcome.Confirmed(0, false, true);
@@ -250,6 +268,11 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
     sent.add(request);
+    if (isOneDown && request instanceof Request.Confirm it) {
+      boolean isAll = it.replicas() < 2;
+      kernel.after(isAll ? 1 : it.timeoutMillis(), () -> outcome.accept(new Outcome.Confirmed(1, true, isAll)));
+      return;
+    }
     outcome.accept(switch (request) {
       case Request.Write write -> new Outcome.Written(dot, false, Context.NOTHING, acknowledged);
       case Request.Ordered ordered -> new Outcome.Executed(Bytes.EMPTY,
