@@ -1,6 +1,7 @@
 package dev.torc.script;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.script.code.CodeLimit;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -62,12 +63,17 @@ public final class FunctionLibraries {
    * @throws ScriptException if the library, or one of its functions, exists already, or if they grow beyond a limit
    */
   public FunctionLibraries with(FunctionLibrary added, boolean replaces) {
+    return with(added, replaces, CodeLimit.NEW);
+  }
+
+  /** @param limit for the code of all libraries */
+  public FunctionLibraries with(FunctionLibrary added, boolean replaces, CodeLimit limit) {
     if (!replaces && library(added.name()).isPresent()) {
       throw new ScriptException("Library '" + added.name() + "' already exists");
     }
     var next = new ArrayList<>(without(added.name()));
     next.add(added);
-    Script.checkCodeBytes(sumIfGrown(next, FunctionLibrary::codeBytes));
+    Script.checkCodeBytes(sumIfGrown(next, FunctionLibrary::codeBytes), limit);
     if (sumIfGrown(next, FunctionLibraries::computedBytes) > MAX_COMPUTED_BYTES) {
       throw new ScriptException("the names and descriptions of all functions need over " + MAX_COMPUTED_BYTES
           + " bytes more than their code");

@@ -55,9 +55,9 @@ public final class Script {
   }
 
   /** @throws ScriptException if so much compiled code may not be held together */
-  public static void checkCodeBytes(long bytes) {
-    if (!CodeLimit.NEW.allows(bytes)) {
-      throw new ScriptException(CodeLimit.EXCEEDED + " together");
+  public static void checkCodeBytes(long bytes, CodeLimit limit) {
+    if (!limit.allows(bytes)) {
+      throw new ScriptException(limit.error() + " together");
     }
   }
 

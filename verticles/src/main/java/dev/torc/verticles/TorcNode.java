@@ -108,7 +108,8 @@ public final class TorcNode {
     this.state = state;
     this.listener = listener;
     this.relay = new LoopRelay(state.config().loops().eventLoops(), state.memory().relayed());
-    this.interpreter = new NodeInterpreter(state, new Scripts(state.config().memory().heap().compiledScriptsBytes()));
+    var heapPlan = state.config().memory().heap();
+    this.interpreter = new NodeInterpreter(state, new Scripts(heapPlan.compiledScriptsBytes(), heapPlan.scriptBytes()));
   }
 
   /**

@@ -19,13 +19,15 @@ final class CalledCode {
   private final ProgramHost host;
   private final Map<String, Bytes> texts;
   private final Map<String, Code> found = new TreeMap<>();
+  private final CodeLimit limit;
   private long heldBytes;
 
   private interface Code {
     ScriptResult run(String function, ScriptInput input, ScriptHost commands);
   }
 
-  CalledCode(ProgramHost host, Map<String, Bytes> texts) {
+  CalledCode(ProgramHost host, Map<String, Bytes> texts, long scriptBytes) {
+    this.limit = CodeLimit.NEW.within(scriptBytes);
     this.host = host;
     this.texts = texts;
   }
@@ -60,7 +62,8 @@ final class CalledCode {
   /** Only a stored script can exceed the limit alone, and it still runs. Libraries are limited when they are loaded. */
   private Code hold(long bytes, Code code) {
     if (CodeLimit.NEW.allows(bytes)) {
-      Script.checkCodeBytes(heldBytes + bytes);
+      // A node with more memory may have accepted the first script.
+      Script.checkCodeBytes(heldBytes + bytes, heldBytes == 0 ? CodeLimit.NONE : limit);
       heldBytes += bytes;
     }
     return code;

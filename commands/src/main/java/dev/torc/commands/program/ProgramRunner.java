@@ -48,7 +48,7 @@ public final class ProgramRunner {
    */
   public List<ProgramResult> run(ProgramRequest request, Keyspace keyspace, long nowMillis, long mostBytes,
       ProgramHost host) {
-    var code = new CalledCode(host, request.texts());
+    var code = new CalledCode(host, request.texts(), limits.scriptBytes());
     if (!code.findsAll(request.programs())) {
       return List.of();
     }

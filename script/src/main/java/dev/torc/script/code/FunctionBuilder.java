@@ -88,7 +88,7 @@ final class FunctionBuilder {
   private void charge(int more) {
     main.bytes += more;
     if (!limit.allows(main.bytes)) {
-      throw lexer.error(CodeLimit.EXCEEDED, 0);
+      throw lexer.error(limit.error(), 0);
     }
   }
 

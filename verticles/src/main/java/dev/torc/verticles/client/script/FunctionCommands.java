@@ -77,7 +77,7 @@ final class FunctionCommands {
           var library = functions.load(load.code(), CodeLimit.NEW);
           name[0] = library.name();
           boolean mayExist = load.replaces() || isBroadcast;
-          return mayExist && holds(known, library) ? known : known.with(library, load.replaces());
+          return mayExist && holds(known, library) ? known : known.with(library, load.replaces(), functions.limit());
         }, () -> RespValue.bulk(name[0]), reply);
       }
       case FunctionCommand.Delete delete -> {
@@ -217,7 +217,7 @@ final class FunctionCommands {
           && !(isBroadcast && holds(next, library))) {
         throw new IllegalArgumentException("ERR Library " + library.name() + " already exists");
       }
-      next = next.with(library, true);
+      next = next.with(library, true, functions.limit());
     }
     return next;
   }

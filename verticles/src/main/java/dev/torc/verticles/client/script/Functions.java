@@ -65,7 +65,7 @@ public final class Functions {
   /** @throws ScriptException if the text is no library */
   FunctionLibrary load(Bytes text, CodeLimit limit) {
     return known.libraries.all().stream().filter(library -> library.text().equals(text)).findFirst()
-        .orElseGet(() -> compile(text, limit));
+        .orElseGet(() -> compile(text, limit.within(scriptBytes)));
   }
 
   private FunctionLibrary compile(Bytes text, CodeLimit limit) {
@@ -76,6 +76,11 @@ public final class Functions {
 
   Optional<FunctionLibrary> find(String sha1) {
     return known.libraries.all().stream().filter(library -> library.sha1().equals(sha1)).findFirst();
+  }
+
+  /** For the code of all libraries. */
+  CodeLimit limit() {
+    return CodeLimit.NEW.within(scriptBytes);
   }
 
   /** The number of a read of the stored libraries that begins now. */

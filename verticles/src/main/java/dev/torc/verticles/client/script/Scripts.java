@@ -20,10 +20,12 @@ public final class Scripts {
 
   private final SequencedMap<String, Known> known = new LinkedHashMap<>(16, 0.75f, true);
   private final long mostBytes;
+  private final long scriptBytes;
   private long bytes;
   private long latestMarkHlc;
 
-  public Scripts(long mostBytes) {
+  public Scripts(long mostBytes, long scriptBytes) {
+    this.scriptBytes = scriptBytes;
     this.mostBytes = mostBytes;
   }
 
@@ -42,7 +44,7 @@ public final class Scripts {
         return found;
       }
     }
-    var script = Script.compile(text, limit);
+    var script = Script.compile(text, limit.within(scriptBytes));
     var added = new Known(text, script);
     synchronized (known) {
       if (known.putIfAbsent(script.sha1(), added) == null) {

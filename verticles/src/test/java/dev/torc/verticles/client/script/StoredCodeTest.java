@@ -17,7 +17,7 @@ class StoredCodeTest {
     var described = Bytes.of("#!lua name=b\nlocal s = 'xxx' for i = 1, 22 do s = s .. s end "
         + "redis.register_function{function_name='b', callback=function() end, description=s}");
     var functions = new Functions(256 << 20);
-    assertThatThrownBy(() -> functions.load(large, CodeLimit.NEW)).hasMessageContaining(CodeLimit.EXCEEDED);
+    assertThatThrownBy(() -> functions.load(large, CodeLimit.NEW)).hasMessageContaining(CodeLimit.NEW.error());
 
     functions.learn(DumpPayload.ofLibraries(List.of(large, described)), functions.nextRead(), 10 << 20);
 
@@ -25,6 +25,17 @@ class StoredCodeTest {
     assertThat(stored.functions()).isEqualTo(2);
     assertThat(stored.with(functions.load(large, CodeLimit.NEW), true).functions()).as("loaded again").isEqualTo(2);
     assertThatThrownBy(() -> stored.delete("b").with(functions.load(described, CodeLimit.NEW), false))
-        .hasMessageContaining(CodeLimit.EXCEEDED);
+        .hasMessageContaining(CodeLimit.NEW.error());
+  }
+
+  @Test
+  void newCodeGetsAtMostTheMemoryOfOneScript() {
+    var code = ("do local a" + ",a".repeat(199) + " end ").repeat(100);
+    var library = Bytes.of("#!lua name=a\nredis.register_function('a', function() " + code + "end)");
+    var scripts = new Scripts(1 << 20, 1 << 20);
+    var functions = new Functions(1 << 20);
+    assertThatThrownBy(() -> scripts.add(Bytes.of(code), CodeLimit.NEW)).hasMessageContaining("than 1048576 bytes");
+    assertThatThrownBy(() -> functions.load(library, CodeLimit.NEW)).hasMessageContaining("than 1048576 bytes");
+    assertThat(scripts.add(Bytes.of(code), CodeLimit.NONE).script().codeBytes()).isGreaterThan(1L << 20);
   }
 }
