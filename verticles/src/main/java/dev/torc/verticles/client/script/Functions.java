@@ -13,6 +13,8 @@ import dev.torc.script.host.ScriptHost;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,7 @@ public final class Functions {
   private static final long MOST_LOADING_NANOS = 5_000_000_000L;
 
   private final long scriptBytes;
+  private final LongSupplier nanos;
   private long reads;
   /** The number of the read that has found the known libraries. An earlier read may end later. */
   private long knownRead;
@@ -34,7 +37,7 @@ public final class Functions {
   record Known(Bytes stored, FunctionLibraries libraries, boolean isCurrent) {}
 
   /** The code of a library calls no commands. */
-  private record Loading(long endNanos) implements ScriptHost {
+  private record Loading(BooleanSupplier isLate) implements ScriptHost {
     @Override
     public RespValue call(List<Bytes> words, RespVersion version) {
       throw new IllegalStateException("a library calls no command while it is loaded");
@@ -51,10 +54,15 @@ public final class Functions {
     }
 
     @Override
-    public boolean isOver() { return SystemClock.nanos() - endNanos > 0; }
+    public boolean isOver() { return isLate.getAsBoolean(); }
   }
 
   Functions(long scriptBytes) {
+    this(scriptBytes, SystemClock::nanos);
+  }
+
+  Functions(long scriptBytes, LongSupplier nanos) {
+    this.nanos = nanos;
     this.scriptBytes = scriptBytes;
   }
 
@@ -69,9 +77,12 @@ public final class Functions {
   }
 
   private FunctionLibrary compile(Bytes text, CodeLimit limit) {
+    // Stored code has ended at its first load. After a timeout, this node would keep its earlier libraries.
+    boolean isNew = !limit.equals(CodeLimit.NONE);
+    long startNanos = nanos.getAsLong();
     return FunctionLibrary.load(text, limit,
         new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, scriptBytes),
-        new Loading(SystemClock.nanos() + MOST_LOADING_NANOS));
+        new Loading(() -> isNew && nanos.getAsLong() - startNanos > MOST_LOADING_NANOS));
   }
 
   Optional<FunctionLibrary> find(String sha1) {

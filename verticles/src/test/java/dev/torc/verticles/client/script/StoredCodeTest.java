@@ -7,9 +7,22 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.script.code.CodeLimit;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class StoredCodeTest {
+  @Test
+  void aPauseOfTheNodeFailsNoStoredLibrary() {
+    var text = Bytes.of("#!lua name=a\nfor i = 1, 100000 do end redis.register_function('a', function() end)");
+    var nanos = new AtomicLong();
+    var functions = new Functions(1 << 20, () -> nanos.addAndGet(6_000_000_000L));
+    assertThatThrownBy(() -> functions.load(text, CodeLimit.NEW)).hasMessageContaining("timeout");
+
+    functions.learn(DumpPayload.ofLibraries(List.of(text)), functions.nextRead(), 10 << 20);
+
+    assertThat(functions.known().libraries().functions()).isOne();
+  }
+
   @Test
   void theLimitsOfCodeAndDescriptionsHoldOnlyForNewLibraries() {
     var large = Bytes.of("#!lua name=a\nredis.register_function('a', function() "
