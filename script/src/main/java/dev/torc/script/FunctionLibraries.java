@@ -101,6 +101,18 @@ public final class FunctionLibraries {
     return new FunctionLibraries(without(name));
   }
 
+  /**
+   * Without the libraries of which the texts are other versions. So a function can move from one of them to another.
+   *
+   * @throws ScriptException if a text names no library
+   */
+  public FunctionLibraries withoutReplacedBy(List<Bytes> texts) {
+    var byName = new LinkedHashMap<String, Bytes>();
+    texts.forEach(text -> byName.put(LibraryLine.of(text).name(), text));
+    var kept = all.stream().filter(it -> byName.getOrDefault(it.name(), it.text()).equals(it.text())).toList();
+    return new FunctionLibraries(kept);
+  }
+
   private List<FunctionLibrary> without(String name) {
     return all.stream().filter(library -> !library.name().equals(name)).toList();
   }

@@ -93,4 +93,14 @@ class FunctionLibraryTest {
     assertThat(one.delete("mine").with(other, false).functions()).isOne();
     assertThatThrownBy(() -> one.delete("other")).hasMessage("ERR Library not found");
   }
+
+  @Test
+  void aFunctionMayMoveBetweenLibrariesThatAreReplacedTogether() {
+    var other = load("#!lua name=other\nredis.register_function('look', function() end)");
+    var mine = load("#!lua name=mine\nredis.register_function('count', function() end)");
+    var known = FunctionLibraries.NONE.with(LIBRARY, false);
+    assertThat(known.withoutReplacedBy(List.of(other.text())).all()).containsExactly(LIBRARY);
+    var rest = known.withoutReplacedBy(List.of(other.text(), mine.text()));
+    assertThat(rest.with(other, true).with(mine, true).all()).containsExactly(other, mine);
+  }
 }

@@ -210,8 +210,13 @@ final class FunctionCommands {
   }
 
   private FunctionLibraries restored(FunctionCommand.Restore restore, FunctionLibraries known, boolean isBroadcast) {
-    var next = restore.policy() == FunctionCommand.Policy.FLUSH ? FunctionLibraries.NONE : known;
-    for (var text : DumpPayload.readLibraries(restore.payload(), maxBytes)) {
+    var texts = DumpPayload.readLibraries(restore.payload(), maxBytes);
+    var next = switch (restore.policy()) {
+      case FLUSH -> FunctionLibraries.NONE;
+      case APPEND -> known;
+      case REPLACE -> known.withoutReplacedBy(texts);
+    };
+    for (var text : texts) {
       var library = functions.load(text, CodeLimit.NEW);
       if (restore.policy() != FunctionCommand.Policy.REPLACE && next.library(library.name()).isPresent()
           && !(isBroadcast && holds(next, library))) {
