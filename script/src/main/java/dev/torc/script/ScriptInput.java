@@ -13,13 +13,13 @@ public record ScriptInput(List<Bytes> keys, List<Bytes> arguments, int seed, lon
   /** The seed with which Redis starts. */
   public static final int FIRST_SEED = 0x1234_ABCD;
 
+  public static final long MAX_MEMORY_BYTES = 1 << 30;
   private static final long LEAST_MEMORY = 1 << 16;
-  private static final long MOST_MEMORY = 1 << 30;
 
   public ScriptInput {
-    if (memoryBytes < LEAST_MEMORY || memoryBytes > MOST_MEMORY) {
+    if (memoryBytes < LEAST_MEMORY || memoryBytes > MAX_MEMORY_BYTES) {
       throw new IllegalArgumentException("the memory of a script is " + memoryBytes + " bytes; it must be from "
-          + LEAST_MEMORY + " to " + MOST_MEMORY);
+          + LEAST_MEMORY + " to " + MAX_MEMORY_BYTES);
     }
   }
 }

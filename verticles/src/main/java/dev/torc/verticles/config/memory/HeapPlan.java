@@ -1,5 +1,7 @@
 package dev.torc.verticles.config.memory;
 
+import dev.torc.script.ScriptInput;
+
 /**
  * The parts of the Java heap. Together they are smaller than the heap, for any number of cores. Threads that need
  * memory of their own exist only as far as the heap has room for them.
@@ -51,7 +53,7 @@ public record HeapPlan(long bytes, int cores) {
 
   /** The limit of one script that runs aside. */
   public long longScriptBytes() {
-    return Math.max(scriptBytes(), part(10));
+    return Math.clamp(part(10), scriptBytes(), ScriptInput.MAX_MEMORY_BYTES);
   }
 
   /** The keys and writes of the one script that is larger than a message. It borrows what idle queues leave free. */
