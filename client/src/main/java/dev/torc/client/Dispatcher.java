@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedSet;
-import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,8 +66,6 @@ final class Dispatcher implements KnownNode.Owner {
   private static final int MOST_CREDIT = 100 * READS_OF_A_HEDGE;
   private static final byte[] ONCE = TorcCommand.word("KV.ONCE");
   private static final byte[] UNTIL = TorcCommand.word("UNTIL");
-  /** These errors come before a node looks for the reply to an earlier attempt. */
-  private static final Set<String> BEFORE_EXECUTION = Set.of("NOAUTH", "NOPERM", "NOSCRIPT", "EXECABORT");
 
   final ClusterAddress cluster;
   final ContextInternal context;
@@ -545,7 +542,7 @@ final class Dispatcher implements KnownNode.Owner {
     } else if (call.doubts > 0 && call.script != null && error.code().equals("NOSCRIPT")) {
       loadAndRepeat(call, error);
     } else if (call.doubts == 0 || call.safety == Safety.READ
-        || (call.safety == Safety.EXACTLY_ONCE && !BEFORE_EXECUTION.contains(error.code()))) {
+        || (call.safety == Safety.EXACTLY_ONCE && !error.isBeforeExecution())) {
       finish(call, null, error);
     } else {
       finish(call, null, call.failure("an attempt got no reply, and a later one was rejected", error));

@@ -50,6 +50,14 @@ public abstract sealed class TorcException extends RuntimeException {
       return TorcReply.codeOf(getMessage());
     }
 
+    /** Whether a node answers so before it looks for the reply to an earlier attempt. */
+    boolean isBeforeExecution() {
+      return switch (code()) {
+        case "NOAUTH", "NOPERM", "NOSCRIPT", "EXECABORT" -> true;
+        default -> getMessage().equals("ERR Function not found");
+      };
+    }
+
     /** Whether each node would refuse a login so. */
     boolean isFinal() {
       return !TorcReply.REFUSALS.contains(code()) && !getMessage().contains("max number of clients");

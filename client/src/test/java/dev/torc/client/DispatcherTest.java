@@ -356,4 +356,13 @@ class DispatcherTest {
     assertThat(next.words()).isEqualTo(repeated.words());
     assertThat(result.await().asLong()).isEqualTo(7);
   }
+
+  @Test
+  void aCallIsUncertainIfItsRepetitionFindsNoFunction() throws InterruptedException {
+    var result = client(PATIENT).send("FCALL", "pay", 1, "k");
+    received.take().socket().close();
+    received.take().answer("-ERR Function not found");
+
+    assertThatThrownBy(result::await).isInstanceOf(TorcException.Uncertain.class);
+  }
 }
