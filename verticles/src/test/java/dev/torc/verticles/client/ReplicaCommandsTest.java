@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,17 @@ class ReplicaCommandsTest extends SharedNode {
       assertThat(client.ask("SET many" + i + " 1")).isEqualTo("+OK");
     }
     assertThat(client.ask("WAIT 1 0")).isEqualTo(":0");
+  }
+
+  @Test
+  void eachWrittenKeyOfAnOrderedRequestIsWaitedFor() {
+    var lines = new ArrayList<>(List.of("MULTI"));
+    for (int i = 0; i < 300; i++) {
+      lines.add("INCR counted" + i);
+    }
+    lines.addAll(List.of("EXEC", "WAITAOF 1 0 0"));
+
+    assertThat(client.askAll(lines.toArray(String[]::new))).endsWith("[:1, :0]");
   }
 
   @Test

@@ -30,6 +30,8 @@ import java.util.stream.IntStream;
 /** Groups of a round that are committed, or checked, together. */
 final class Draft {
   private static final int MOST_VERSIONS = 128;
+  /** WAIT needs the version of each written key, and the commands of a pipeline share a request. */
+  private static final int MAX_WRITTEN_VERSIONS = 10_000;
 
   final List<Round.Done<Execution>> jobs = new ArrayList<>();
   final List<KeyResult> keys = new ArrayList<>();
@@ -196,7 +198,7 @@ final class Draft {
         var result = byKey.get(key);
         boolean isWritten = job.hasWritten() && !result.writes().isEmpty();
         boolean isWanted = isWritten || job.id().request.wantsVersions();
-        isWhole &= !isWanted || versions.size() < MOST_VERSIONS;
+        isWhole &= !isWanted || versions.size() < (job.hasWritten() ? MAX_WRITTEN_VERSIONS : MOST_VERSIONS);
         if (isWanted && isWhole) {
           versions.add(new Outcome.Executed.Version(key, result.version(), isWritten,
               job.id().request.wantsVersions() ? result.fingerprintAfter() : 0));
