@@ -54,7 +54,7 @@ public abstract sealed class TorcException extends RuntimeException {
     boolean isBeforeExecution() {
       return switch (code()) {
         case "NOAUTH", "NOPERM", "NOSCRIPT", "EXECABORT" -> true;
-        default -> getMessage().equals("ERR Function not found");
+        default -> getMessage().equals("ERR Function not found") || getMessage().equals("ERR the client has left");
       };
     }
 

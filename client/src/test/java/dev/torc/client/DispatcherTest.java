@@ -232,6 +232,15 @@ class DispatcherTest {
   }
 
   @Test
+  void aCallIsUncertainIfANodeDropsItsRepetition() throws InterruptedException {
+    var job = client(PATIENT).send("BLPOP", "jobs", 1);
+    received.take().socket().close();
+    received.take().answer("-ERR the client has left");
+
+    assertThatThrownBy(job::await).isInstanceOf(TorcException.Uncertain.class);
+  }
+
+  @Test
   void anErrorOfTheCommandIsNotRepeated() throws InterruptedException {
     var sum = client(PATIENT).send("INCR", "n");
     received.take().answer("-WRONGTYPE no number");
