@@ -56,6 +56,11 @@ class ScriptLimitsTest {
       "return ('x'):rep(1e5):gsub('x', function() return ('y'):rep(100) end)",
       "return table.concat({('x'):rep(2e5), ''}, ('y'):rep(9e5))",
       "local function f(n) return ('x'):rep(1e5) .. f(n + 1) end return f(1)",
+      "local function f(n) if n == 0 then coroutine.yield() else f(n - 1) end end "
+          + "local t = {} for i = 1, 100 do t[i] = coroutine.wrap(f) t[i](500) end",
+      "local s = ('x'):rep(5000) local function f(n) math.max(s:byte(1, -1)) if n > 0 then f(n - 1) end end f(100)",
+      "local t = {} for i = 1, 100 do coroutine.wrap(function() "
+          + "local a, s = 1, ('x'):rep(1e5) t[i] = function() return a end coroutine.yield() end)() end",
       "while true do pcall(string.rep, 'x', 1e9) end"})
   void aRunEndsWhenItsMemoryIsUsedUp(String script) {
     assertThat(Running.run(script).end()).isEqualTo(End.MEMORY);
@@ -67,6 +72,8 @@ class ScriptLimitsTest {
       "local t = {} for i = 1, 1e5 do t[i % 100] = {i} end", "for i = 1, 5e4 do local f = function() return i end end",
       "for i = 1, 50 do cjson.decode(cjson.encode({('x'):rep(1e5)})) end",
       "for i = 1, 3e4 do pcall(error, {}) end", "return #('x'):rep(1e5):gsub('x', function(x) return 'y' end)",
+      "local t = {} for i = 1, 100 do pcall(function() "
+          + "local a, s = 1, ('x'):rep(1e5) t[i] = function() return a end error() end) end",
       "for i = 1, 1e4 do coroutine.wrap(function() coroutine.yield({}) end)() end"})
   void whatTheScriptNoLongerUsesDoesNotCount(String script) {
     assertThat(Running.run(script).end()).isEqualTo(End.RETURNED);

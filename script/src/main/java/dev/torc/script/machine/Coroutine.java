@@ -53,13 +53,7 @@ public final class Coroutine extends Identified {
   protected void reach(LiveValues live) {
     live.add(function);
     live.add(waiting);
-    reach(frame, live);
-    reach(waitingFrame, live);
-  }
-
-  private static void reach(Frame last, LiveValues live) {
-    for (var call = last; call != null; call = call.caller) {
-      call.reach(live);
-    }
+    live.add(frame);
+    live.add(waitingFrame);
   }
 }

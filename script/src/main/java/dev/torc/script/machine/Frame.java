@@ -3,9 +3,11 @@ package dev.torc.script.machine;
 import dev.torc.script.code.Instruction;
 import dev.torc.script.code.Prototype;
 import dev.torc.script.value.LiveValues;
+import dev.torc.script.value.Memory;
+import dev.torc.script.value.Tracked;
 
 /** One call of a function of the script. */
-final class Frame {
+final class Frame extends Tracked {
   static final Object[] NOTHING = {};
   private static final int OVERHEAD = 96;
   /** A reference and a number. */
@@ -31,6 +33,7 @@ final class Frame {
   Object[] open = NOTHING;
   int openAt;
   private Upvalue upvalues;
+  private long chargedBytes;
 
   Frame(Closure closure, Object[] registers, Object[] further, Frame caller, int level) {
     this.closure = closure;
@@ -86,7 +89,7 @@ final class Frame {
         return upvalue;
       }
     }
-    upvalues = new Upvalue(registers, register, upvalues);
+    upvalues = new Upvalue(this, register, upvalues);
     return upvalues;
   }
 
@@ -115,12 +118,27 @@ final class Frame {
     return prototype.position(at - 1);
   }
 
-  long footprint() {
+  /** Charges the change of the size. A call must do so before it waits, because any number of calls can wait. */
+  void charge(Memory memory) {
+    long more = footprint() - chargedBytes;
+    chargedBytes += more;
+    memory.charge(more);
+  }
+
+  /** The call has ended. */
+  void release(Memory memory) {
+    memory.charge(-chargedBytes);
+  }
+
+  @Override
+  protected long footprint() {
     return OVERHEAD + (long) (registers.length + further.length + open.length) * REGISTER;
   }
 
-  void reach(LiveValues live) {
-    live.addBytes(footprint());
+  @Override
+  protected void reach(LiveValues live) {
+    chargedBytes = footprint();
+    live.add(caller);
     live.add(closure);
     live.addAll(registers);
     live.addAll(further);

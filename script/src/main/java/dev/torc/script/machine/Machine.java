@@ -36,7 +36,6 @@ public final class Machine {
   /** The library function that runs, or null while the script runs. */
   private Arguments running;
   private int nestedCalls;
-  private int deepest;
   private Coroutine coroutine;
   /** The number of calls that wait for the coroutine. */
   private int levelOfCoroutine;
@@ -85,10 +84,7 @@ public final class Machine {
     state.reach(live);
     live.add(globals);
     live.add(coroutine);
-    deepest = frame == null ? 0 : frame.level;
-    for (var call = frame; call != null; call = call.caller) {
-      call.reach(live);
-    }
+    live.add(frame);
   }
 
   // ---- time
@@ -191,10 +187,10 @@ public final class Machine {
       throw faults.of("stack overflow");
     }
     var entered = new Frame(closure, registers, further, caller, level);
-    if (level > deepest || caller == null) {
-      deepest = Math.max(level, deepest);
-      memory.charge(entered.footprint());
+    if (frame != null) {
+      frame.charge(memory);
     }
+    entered.charge(memory);
     if (prototype.hasArgumentTable()) {
       registers[parameters] = argumentTable(further);
     }
@@ -204,6 +200,7 @@ public final class Machine {
 
   void leave(Frame left) {
     frame = left.caller;
+    left.release(memory);
   }
 
   private LuaTable argumentTable(Object[] further) {
@@ -221,6 +218,7 @@ public final class Machine {
       replaced.close(0);
     }
     var entered = enter(closure, replaced.caller, values, from, count);
+    replaced.release(memory);
     entered.isEntry = replaced.isEntry;
     entered.isFromLibrary = replaced.isFromLibrary;
     entered.lostCalls = replaced.lostCalls + 1;
@@ -234,6 +232,13 @@ public final class Machine {
 
   private Mark mark() {
     return new Mark(frame, running, nestedCalls, memory.held());
+  }
+
+  /** After an error: closures keep only their own variables of the calls that it has ended. */
+  private void closeCallsAfter(Mark mark) {
+    for (var call = frame; call != null && call != mark.frame; call = call.caller) {
+      call.close(0);
+    }
   }
 
   private void returnTo(Mark mark) {
@@ -254,6 +259,7 @@ public final class Machine {
     try {
       return call(function, arguments);
     } catch (LuaError error) {
+      closeCallsAfter(mark);
       returnTo(mark);
       throw error;
     }
@@ -304,6 +310,7 @@ public final class Machine {
       }
       return result;
     } catch (LuaError error) {
+      closeCallsAfter(mark);
       resumed.state = Coroutine.State.DEAD;
       resumed.frame = null;
       throw error;
@@ -336,6 +343,7 @@ public final class Machine {
     if (coroutine == null || nestedCalls != coroutine.depth || running.caller() == null) {
       throw faults.of("attempt to yield across metamethod/C-call boundary");
     }
+    frame.charge(memory);
     yielded = values;
   }
 

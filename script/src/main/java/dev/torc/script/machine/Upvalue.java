@@ -9,11 +9,14 @@ final class Upvalue extends Tracked {
 
   /** The next one of the same call. */
   Upvalue next;
+  /** Null after the scope has ended. Until then the variable holds all registers of this call. */
+  private Frame call;
   private Object[] registers;
   private int index;
 
-  Upvalue(Object[] registers, int index, Upvalue next) {
-    this.registers = registers;
+  Upvalue(Frame call, int index, Upvalue next) {
+    this.call = call;
+    this.registers = call.registers;
     this.index = index;
     this.next = next;
   }
@@ -34,6 +37,7 @@ final class Upvalue extends Tracked {
     registers = new Object[] {registers[index]};
     index = 0;
     next = null;
+    call = null;
   }
 
   @Override
@@ -44,5 +48,6 @@ final class Upvalue extends Tracked {
   @Override
   protected void reach(LiveValues live) {
     live.add(value());
+    live.add(call);
   }
 }
