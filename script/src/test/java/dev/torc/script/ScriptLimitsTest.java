@@ -96,6 +96,14 @@ class ScriptLimitsTest {
     assertThat(Running.run(script, new MemoryStore(100_000)).end()).isIn(End.RETURNED, End.RAISED, End.MEMORY);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"local x = s + 0", "tonumber(s)", "for j = s, 0 do end", "s:sub(2)", "('%q'):format(s)",
+      "cjson.decode(s)", "cmsgpack.pack({s})", "table.concat({s})", "next(t)", "for k, v in pairs(t) do end"})
+  void workOnALargeValueCountsAsManySteps(String work) {
+    var script = "local s, t = ('1'):rep(1e5), {unpack({}, 1, 7000)} for i = 1, 5000 do " + work + " end";
+    assertThat(Running.run(script, new MemoryStore(TURNS)).end()).isEqualTo(End.TIME);
+  }
+
   @Test
   @Timeout(5)
   void aLongHexadecimalNumberIsReadInLinearTime() {

@@ -261,6 +261,9 @@ final class InstructionLoop {
   }
 
   private void prepareLoop(Object[] r, int a) {
+    for (int x = a; x < a + 3; x++) {
+      machine.spendOnOperand(r[x]);
+    }
     var start = Operators.toNumber(r[a]);
     if (start == null) {
       throw machine.faults().of("'for' initial value must be a number");
@@ -288,6 +291,9 @@ final class InstructionLoop {
         return;
       }
       int position = r[a] == next ? table.position(r[a + 2]) : -2;
+      if (position == -1) {
+        machine.spendOnOperand(table);
+      }
       if (position >= -1) {
         position = table.next(position);
         r[a + 3] = position < 0 ? null : table.keyAt(position);

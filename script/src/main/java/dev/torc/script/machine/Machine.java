@@ -18,6 +18,9 @@ public final class Machine {
   private static final int STEPS_BETWEEN_CHECKS = 4000;
   private static final int BYTES_PER_STEP = 256;
   private static final int VALUES_PER_STEP = 32;
+  /** Most operations read only a part of a large value. So its size counts less than bytes that are surely read. */
+  private static final int OPERAND_BYTES_PER_STEP = 4096;
+  private static final int MAX_OPERAND_STEPS = STEPS_BETWEEN_CHECKS / 16;
   private static final int MAX_FRAMES = 19_998;
   private static final int MAX_NESTED_CALLS = 200;
   private static final LuaString ARGUMENT_COUNT = LuaString.constant("n");
@@ -81,6 +84,7 @@ public final class Machine {
   }
 
   private void roots(LiveValues live) {
+    steps = 0; // Counting all values may take long.
     state.reach(live);
     live.add(globals);
     live.add(coroutine);
@@ -103,6 +107,14 @@ public final class Machine {
   /** Counts the work of reading or copying bytes. */
   public void spendOnBytes(long bytes) {
     spend((int) Math.min(bytes / BYTES_PER_STEP, STEPS_BETWEEN_CHECKS));
+  }
+
+  /** Counts an operation that may pass over the whole value. */
+  void spendOnOperand(Object value) {
+    long bytes = value instanceof LuaString text ? text.size() : value instanceof LuaTable it ? it.footprint() : 0;
+    if (bytes >= OPERAND_BYTES_PER_STEP) {
+      spend((int) Math.min(bytes / OPERAND_BYTES_PER_STEP, MAX_OPERAND_STEPS));
+    }
   }
 
   // ---- calls
@@ -147,7 +159,11 @@ public final class Machine {
     var outer = running;
     long outerBuilding = memory.beginBuilding();
     running = new Arguments(this, caller, values, from, count);
+    for (int i = 0; i < count; i++) {
+      spendOnOperand(values[from + i]);
+    }
     Object result = function.body.apply(running);
+    spendOnOperand(first(result));
     running = outer;
     memory.endBuilding(outerBuilding);
     return result;

@@ -150,6 +150,8 @@ public final class Operators {
 
   /** @param opcode from {@link Opcode#ADD} to {@link Opcode#NEGATE}, which has its operand twice */
   Object arithmetic(int opcode, Object left, Object right) {
+    machine.spendOnOperand(left);
+    machine.spendOnOperand(right);
     var a = toNumber(left);
     var b = toNumber(right);
     if (a != null && b != null) {

@@ -470,7 +470,7 @@ public final class LuaTable extends Identified {
   // ---- memory
 
   @Override
-  protected long footprint() {
+  public long footprint() {
     return OVERHEAD + (long) array.length * ARRAY_SLOT + (long) keys.length * HASH_SLOT;
   }
 
