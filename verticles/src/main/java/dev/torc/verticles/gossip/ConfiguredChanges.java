@@ -22,17 +22,17 @@ final class ConfiguredChanges {
   private static final long AGAIN_MILLIS = 15_000;
 
   private final List<OperatorChange> left;
-  private final Runnable whenMade;
+  private final RetriedSave whenMade;
   private final Deque<Held> held = new ArrayDeque<>();
   private long nextMillis;
 
   /** The request of a client, which waits until {@code endMillis} at most. */
   private record Held(TopologyRequest request, Consumer<TopologyRequest.Result> result, long endMillis) {}
 
-  /** @param whenMade called once, when nothing is left */
+  /** @param whenMade saves that nothing is left. Otherwise the next start would make the changes again */
   ConfiguredChanges(List<OperatorChange> changes, Runnable whenMade) {
     this.left = new ArrayList<>(changes);
-    this.whenMade = whenMade;
+    this.whenMade = new RetriedSave(whenMade);
   }
 
   /**
@@ -70,6 +70,7 @@ final class ConfiguredChanges {
   }
 
   void onTick(Topology topology, BiConsumer<TopologyRequest, Consumer<TopologyRequest.Result>> requests, Moment now) {
+    whenMade.onTick();
     release(requests, now);
     if (left.isEmpty() || now.steadyMillis() < nextMillis) {
       return;
@@ -110,7 +111,7 @@ final class ConfiguredChanges {
   private void end(OperatorChange change) {
     nextMillis = 0;
     if (left.remove(change) && left.isEmpty()) {
-      whenMade.run();
+      whenMade.attempt();
     }
   }
 }

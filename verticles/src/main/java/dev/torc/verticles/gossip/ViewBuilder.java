@@ -33,6 +33,7 @@ final class ViewBuilder {
   private final int replicas;
   private final Keeping keeping;
   private final KeyKeeping keys;
+  private final RetriedSave policySave;
   private final Target target = new Target();
   private boolean hasTopology;
   private Ring ring = Ring.empty();
@@ -53,6 +54,7 @@ final class ViewBuilder {
     this.keys = keys;
     this.hasTopology = hasTopology;
     this.keeping = keeping;
+    this.policySave = new RetriedSave(() -> keeping.policies(gossiper.policies().changed()));
     this.gossiper = gossiper;
     this.shared = shared;
     this.replicas = replicas;
@@ -118,7 +120,7 @@ final class ViewBuilder {
   void onPolicies(PolicyLayers layers) {
     policies = layers.whole();
     try {
-      keeping.policies(layers.changed());
+      policySave.run();
     } finally {
       publish();
     }
@@ -126,6 +128,7 @@ final class ViewBuilder {
 
   /** Publishes the figures, which change all the time. Everything else is published when it changes. */
   void onTick(Moment now) {
+    policySave.onTick();
     if (now.steadyMillis() - lastMillis >= FIGURES_MILLIS) {
       publish();
     }

@@ -1,6 +1,7 @@
 package dev.torc.verticles.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.membership.GossipConfig;
 import dev.torc.cluster.membership.Gossiper;
@@ -38,6 +39,7 @@ class TopologiesTest {
   private final FailingDisk disk = new FailingDisk();
   private final List<TopologyMessage> sent = new ArrayList<>();
   private final List<TopologyRequest.Result> results = new ArrayList<>();
+  private ViewBuilder views;
 
   @Test
   void aCouncilOfOneDecidesAtOnce() {
@@ -99,6 +101,35 @@ class TopologiesTest {
     assertThat(disk.topology.epoch()).isEqualTo(next.epoch());
   }
 
+  @Test
+  void refusedPoliciesAreStoredWhenTheDiskWorksAgain() {
+    memberOf(1);
+    disk.isFailing = true;
+    assertThatThrownBy(() -> views.onPolicies(PolicyLayers.EMPTY)).isInstanceOf(EngineException.class);
+
+    assertOneLaterWrite(() -> views.onTick(SystemClock.now()));
+  }
+
+  @Test
+  void anAppliedConfigurationIsStoredWhenTheDiskWorksAgain() {
+    var node = memberOf(1);
+    node.request(CHANGE, results::add);
+    var changes = new ConfiguredChanges(List.of(new OperatorChange.Limit(1_000)), disk::write);
+    disk.isFailing = true;
+
+    assertOneLaterWrite(
+        () -> changes.onTick(disk.topology, (request, result) -> result.accept(results.getFirst()), SystemClock.now()));
+  }
+
+  private void assertOneLaterWrite(Runnable tick) {
+    int before = disk.writes;
+    tick.run();
+    disk.isFailing = false;
+    tick.run();
+    tick.run();
+    assertThat(disk.writes).isEqualTo(before + 1);
+  }
+
   private long lastQuestion() {
     return ((TopologyMessage.Question) sent.getLast()).id();
   }
@@ -113,7 +144,7 @@ class TopologiesTest {
     gossiper.onTick(now);
     var shared = new SharedView(new ClusterView(self, List.of(self), Ring.empty(), List.of(SELF), true,
         PolicyTable.EMPTY, gossiper.health(now)), ClusterKey.none(Optional.empty()));
-    var views = new ViewBuilder(gossiper, shared, 3, disk, new KeyKeeping(shared.key(), null, "", () -> false), true);
+    views = new ViewBuilder(gossiper, shared, 3, disk, new KeyKeeping(shared.key(), null, "", () -> false), true);
     var votes = AcceptorState.none(first.council().getFirst().number());
     var node = new Topologies(gossiper, views, disk,
         new Topologies.Saved(Optional.of(first), Optional.of(votes), false, List.of()), effects -> {},
@@ -124,12 +155,14 @@ class TopologiesTest {
 
   private static final class FailingDisk implements Keeping {
     private boolean isFailing;
+    private int writes;
     private Topology topology;
 
     private void write() {
       if (isFailing) {
         throw new EngineException("No space left on device");
       }
+      writes++;
     }
 
     @Override
@@ -147,7 +180,9 @@ class TopologiesTest {
     public void members(List<Member> members) {}
 
     @Override
-    public void policies(PolicyTable policies) {}
+    public void policies(PolicyTable policies) {
+      write();
+    }
 
     @Override
     public void configured() {}
