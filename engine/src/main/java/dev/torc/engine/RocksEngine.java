@@ -42,6 +42,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -387,9 +388,19 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
-  /** Whether {@link #save} was refused only because flushes or compactions are behind. */
-  public static boolean isStall(EngineException refused) {
-    return WriteStall.isOne(refused.getCause());
+  /** Repeats these calls of {@link #save} while RocksDB stalls writes. For a node that does not serve yet. */
+  public static void outlastStall(Runnable saves) {
+    while (true) {
+      try {
+        saves.run();
+        return;
+      } catch (EngineException refused) {
+        if (!WriteStall.isOne(refused.getCause())) {
+          throw refused;
+        }
+        LockSupport.parkNanos(HeldWrites.RETRY_MILLIS * 1_000_000);
+      }
+    }
   }
 
   void stopUpkeep() {

@@ -41,7 +41,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
     var changes = new ArrayList<OperatorChange>(users.since(ConfiguredUsers.kept(engine)));
     ConfiguredPlace.kept(engine).ifPresent(last -> changes.addAll(place.since(last, self)));
     if (changes.isEmpty()) {
-      configured();
+      RocksEngine.outlastStall(this::configured);
     }
     return new Topologies.Saved(later, votes, votes.isEmpty() && engine.slots().isCatchingUp(), changes);
   }

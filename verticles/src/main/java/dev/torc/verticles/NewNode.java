@@ -86,21 +86,6 @@ final class NewNode implements AutoCloseable {
     awaitWrite();
   }
 
-  /** Saves metadata. The last records may have stalled the writes, so this repeats all of it until the stall ends. */
-  void save(Runnable saves) {
-    while (true) {
-      try {
-        saves.run();
-        return;
-      } catch (EngineException refused) {
-        if (!RocksEngine.isStall(refused)) {
-          throw refused;
-        }
-        LockSupport.parkNanos(HeldWrites.RETRY_MILLIS * 1_000_000);
-      }
-    }
-  }
-
   private void beginWrite() {
     awaitWrite();
     var steps = fills(waiting);

@@ -22,6 +22,7 @@ import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.Backup;
 import dev.torc.engine.BackupReader;
 import dev.torc.engine.BackupSet;
+import dev.torc.engine.RocksEngine;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
@@ -161,7 +162,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
         key.take(ClusterKey.drawn(),
             Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
-          node.save(() -> save(node, plan));
+          RocksEngine.outlastStall(() -> save(node, plan));
           key.keepIn(unfinished.resolve(node.member().name()));
         }
       } finally {

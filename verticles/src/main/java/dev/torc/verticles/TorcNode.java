@@ -203,8 +203,10 @@ public final class TorcNode {
     var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
         new ConfiguredUsers(config.access().users()), () -> start.keep(identity));
     if (!open.members().isEmpty()) {
-      open.topology().ifPresent(files::topology);
-      files.members(open.members());
+      RocksEngine.outlastStall(() -> {
+        open.topology().ifPresent(files::topology);
+        files.members(open.members());
+      });
     }
     var persisted = engine.load(MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
     var policies = policies(config, engine.load(PoliciesFile.NAME));

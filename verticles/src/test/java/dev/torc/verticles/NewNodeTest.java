@@ -11,11 +11,13 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.HeldWrites;
+import dev.torc.engine.RocksEngine;
 import dev.torc.engine.database.Database;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.config.Seed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +61,7 @@ class NewNodeTest {
       Thread.onSpinWait();
     }
     var saves = new AtomicInteger();
-    var saved = CompletableFuture.runAsync(() -> node.save(() -> {
+    var saved = CompletableFuture.runAsync(() -> RocksEngine.outlastStall(() -> {
       saves.incrementAndGet();
       node.engine().save("votes", new byte[1]);
     }), Thread::startVirtualThread);
@@ -73,6 +75,27 @@ class NewNodeTest {
 
     assertThat(hasWaited).isTrue();
     assertThat(node.engine().liveKeys()).hasValue(40);
+  }
+
+  @Test
+  void theSavesOfAStartOutlastAStall() throws Exception {
+    var rocks = rocks();
+    rocks.pauseBackgroundWork();
+    var filled = CompletableFuture.runAsync(() -> fill(40, 1 << 20));
+    while (!filled.isDone() && rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {
+      Thread.onSpinWait();
+    }
+    var place = new ConfiguredPlace(1, "zone", "dc", 3);
+    var files = new ClusterFiles(node.engine(), node.member().id(), place, new ConfiguredUsers(List.of()));
+    var start = Thread.ofPlatform().start(() -> files.saved(Optional.empty()));
+    while (start.isAlive() && start.getState() != Thread.State.TIMED_WAITING) {
+      Thread.onSpinWait();
+    }
+    rocks.continueBackgroundWork();
+    filled.get();
+    start.join();
+
+    assertThat(ConfiguredPlace.kept(node.engine())).contains(place);
   }
 
   private void fill(int keys, int bytes) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +53,10 @@ public final class MetadataCopies {
     for (var name : files.names()) {
       var value = files.read(name);
       if (value.isPresent() && tables.meta(MetaKey.blob(name)) == null) {
-        tables.putMeta(MetaKey.blob(name), value.get());
+        try (var batch = new WriteBatch()) {
+          tables.put(batch, Table.META, MetaKey.blob(name), value.get());
+          tables.writeSynced(batch);
+        }
       }
     }
     var prefix = MetaKey.blob("");
