@@ -65,7 +65,7 @@ final class PeerEstimate {
   }
 
   long distanceMillis() {
-    return Math.min(RoundTrip.MAX_MILLIS, pings.distanceMicros() / 1_000);
+    return pings.distanceMillis();
   }
 
   long roundTripMillis() {

@@ -50,6 +50,7 @@ public final class PeerEstimates {
   private final NodeId self;
   private final long speculateAfterMillis;
   private final long timeoutMillis;
+  private final long quarterTimeoutMillis;
   private long lastAwake = Long.MIN_VALUE / 2;
   private long awakeSince = Long.MIN_VALUE / 2;
 
@@ -58,6 +59,7 @@ public final class PeerEstimates {
     this.self = self;
     this.speculateAfterMillis = speculateAfterMillis;
     this.timeoutMillis = timeoutMillis;
+    this.quarterTimeoutMillis = timeoutMillis / 4;
   }
 
   /** Must be called at every event and every tick. */
@@ -230,15 +232,14 @@ public final class PeerEstimates {
   public boolean isSlow(NodeId node, Moment now) {
     var estimate = of(node);
     long millis = now.steadyMillis();
-    return estimate.wasSlow(millis) || (estimate.unansweredMillis(awakeSince, millis) > 0 && isOverdue(node, now));
+    return estimate.wasSlow(millis) || (estimate.unansweredMillis(awakeSince, millis) > 0 && isOverdue(estimate, now));
   }
 
-  private boolean isOverdue(NodeId node, Moment now) {
-    var estimate = of(node);
+  private boolean isOverdue(PeerEstimate estimate, Moment now) {
     long millis = now.steadyMillis() - estimate.transferMillis(Long.MAX_VALUE);
     return estimate.unansweredStepMillis(awakeSince, millis) > slowAfterMillis(estimate, false)
         || estimate.unansweredMillis(awakeSince, millis) > slowAfterMillis(estimate, true)
-        || silentMillis(node, now) > timeoutMillis / 4;
+        || estimate.quietMillis(awakeSince, now.steadyMillis()) - estimate.roundTripMillis() > quarterTimeoutMillis;
   }
 
   /** The node has answered that it is catching up, or that its disk fails. */
@@ -257,7 +258,7 @@ public final class PeerEstimates {
   }
 
   private long slowAfterMillis(PeerEstimate estimate, boolean mayWait) {
-    long maxMillis = Math.max(1, timeoutMillis / 4);
+    long maxMillis = Math.max(1, quarterTimeoutMillis);
     long usualMillis = estimate.steps.timeoutMillis(0) - estimate.distanceMillis();
     return estimate.roundTripMillis()
         + (mayWait ? maxMillis : Math.min(maxMillis, Math.max(speculateAfterMillis, 2 * usualMillis)));

@@ -12,6 +12,11 @@ final class RoundTrip {
   private long samples;
   private long meanMicros;
   private long varianceMicros;
+  // Each request reads these several times, and samples are rare.
+  private long distanceMicros;
+  private long distanceMillis;
+  private long meanMillis;
+  private long timeoutMillis;
 
   void onSample(long micros) {
     if (samples == 0) {
@@ -23,15 +28,22 @@ final class RoundTrip {
       meanMicros += (micros - meanMicros) / 8;
     }
     recentMicros[(int) (samples++ % RECENT)] = micros;
+    distanceMicros = micros;
+    for (long recent : recentMicros) {
+      distanceMicros = Math.min(distanceMicros, recent);
+    }
+    distanceMillis = Math.min(MAX_MILLIS, distanceMicros / 1_000);
+    meanMillis = Math.ceilDiv(meanMicros, 1_000);
+    timeoutMillis = Math.ceilDiv(meanMicros + 4 * varianceMicros, 1_000);
   }
 
   /** The least of the recent samples, so that a busy peer does not seem far. 0 before the first one. */
   long distanceMicros() {
-    long least = Long.MAX_VALUE;
-    for (long micros : recentMicros) {
-      least = Math.min(least, micros);
-    }
-    return least;
+    return distanceMicros;
+  }
+
+  long distanceMillis() {
+    return distanceMillis;
   }
 
   boolean isKnown() { return samples > 0; }
@@ -42,6 +54,6 @@ final class RoundTrip {
    * @param marginMillis the least time beyond the mean
    */
   long timeoutMillis(long marginMillis) {
-    return Math.min(MAX_MILLIS, Math.ceilDiv(meanMicros + Math.max(1_000 * marginMillis, 4 * varianceMicros), 1_000));
+    return Math.min(MAX_MILLIS, Math.max(meanMillis + marginMillis, timeoutMillis));
   }
 }

@@ -46,7 +46,7 @@ public final class AnswerSizes {
   private static long of(StoreAnswer answer, long eachBytes) {
     return switch (answer) {
       case StoreAnswer.Merged it -> it.counts().heldBytes();
-      case StoreAnswer.Held it -> of(it.record(), Survey.NONE, eachBytes);
+      case StoreAnswer.Held it -> of(it.record(), eachBytes);
       case StoreAnswer.Stored it -> ofOtherWrites(it.record(), it.dot());
       case StoreAnswer.Seen it -> of(it.record(), it.survey(), eachBytes);
       case BatchAnswer.Done it ->
@@ -55,8 +55,8 @@ public final class AnswerSizes {
       case BatchAnswer other -> 0;
       case StoreAnswer.HeldVersion it -> 0;
       case StoreAnswer.Lent it -> 0;
-      case StoreAnswer.LentActor it -> of(it.record(), Survey.NONE, eachBytes);
-      case StoreAnswer.HeldPage it -> of(it.record(), Survey.NONE, eachBytes);
+      case StoreAnswer.LentActor it -> of(it.record(), eachBytes);
+      case StoreAnswer.HeldPage it -> of(it.record(), eachBytes);
       case StoreAnswer.HeldPageSum it -> it.record().heldBytes();
       case StoreAnswer.HeldRange it -> of(it.record(), it.others(), eachBytes);
       case StoreAnswer.CatchingUp it -> of(it.content(), eachBytes);
@@ -82,7 +82,11 @@ public final class AnswerSizes {
   }
 
   private static long of(StoredRecord record, Survey survey, long eachBytes) {
-    return record.heldBytes() + survey.heldBytes() + eachBytes * (record.elements().size() + survey.listed().size());
+    return of(record, eachBytes) + survey.heldBytes() + eachBytes * survey.listed().size();
+  }
+
+  private static long of(StoredRecord record, long eachBytes) {
+    return record.heldBytes() + eachBytes * record.elements().size();
   }
 
   private static long of(Stream<Key> keys) {

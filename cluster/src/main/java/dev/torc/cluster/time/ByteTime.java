@@ -8,6 +8,6 @@ public final class ByteTime {
   private ByteTime() {}
 
   public static long millis(long bytes) {
-    return bytes / BYTES_PER_MILLI;
+    return bytes == 0 ? 0 : bytes / BYTES_PER_MILLI;
   }
 }

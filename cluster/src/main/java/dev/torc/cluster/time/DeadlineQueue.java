@@ -16,14 +16,18 @@ public final class DeadlineQueue {
 
   private final TreeMap<Long, Bucket> buckets = new TreeMap<>();
   private final Deque<Bucket> spare = new ArrayDeque<>();
+  /** The buckets of the last two steps in use. A read adds a near and a far deadline in turn. */
   private Bucket latest = new Bucket();
+  private Bucket previous = new Bucket();
   private int size;
 
   /** @param token passed to the consumer of {@link #drain} once {@code atMillis} (steady time) has passed */
   public void add(long atMillis, long token) {
     long step = (atMillis >> STEP_BITS) + 1;
     if (latest.step != step) {
-      latest = buckets.computeIfAbsent(step, this::open);
+      var bucket = previous.step == step ? previous : buckets.computeIfAbsent(step, this::open);
+      previous = latest;
+      latest = bucket;
     }
     latest.add(token);
     size++;
@@ -39,6 +43,8 @@ public final class DeadlineQueue {
       var bucket = buckets.pollFirstEntry().getValue();
       if (bucket == latest) {
         latest = new Bucket();
+      } else if (bucket == previous) {
+        previous = new Bucket();
       }
       size -= bucket.size;
       for (int i = 0; i < bucket.size; i++) {

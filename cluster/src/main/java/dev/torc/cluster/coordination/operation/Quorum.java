@@ -247,18 +247,21 @@ public final class Quorum {
 
   /** @param replicas their places, one bit each */
   public boolean isReachedBy(long replicas) {
-    for (var part : parts) {
-      if (!isEnough(replicas, part.places, part.required)) {
+    for (int i = 0; i < parts.size(); i++) {
+      if (!isEnough(replicas, parts.get(i).places, parts.get(i).required)) {
         return false;
       }
     }
     return (replicas & needed) == needed && isEnough(replicas, owners, required)
-        && isEnough(replicas, next, requiredNext);
+        && (requiredNext == 0 || isEnough(replicas, next, requiredNext));
   }
 
   private boolean isEnough(long replicas, long places, int least) {
+    return Long.bitCount(replicas & places) >= least && (lostSynced == 0 || keepsMajority(replicas, places, least));
+  }
+
+  private boolean keepsMajority(long replicas, long places, int least) {
     int majority = Long.bitCount(places) / 2 + 1;
-    return Long.bitCount(replicas & places) >= least
-        && (least < majority || Long.bitCount(replicas & places & ~lostSynced) >= majority);
+    return least < majority || Long.bitCount(replicas & places & ~lostSynced) >= majority;
   }
 }

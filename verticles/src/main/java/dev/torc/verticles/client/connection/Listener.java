@@ -39,6 +39,7 @@ final class Listener {
   private final Deque<Waiting> messages = new ArrayDeque<>();
   /** A large message that the socket sends without a copy; null if there is none. */
   private SharedMessage sending;
+  private int allNames;
   private long bytes;
   private long confirmation = -1;
 
@@ -59,6 +60,7 @@ final class Listener {
     var replies = new ArrayList<RespValue>();
     for (var name : wanted) {
       if (names.get(kind).add(name)) {
+        allNames++;
         channels.add(kind, name, client);
       }
       replies.add(Channels.push(kind, "subscribe", RespValue.bulk(name), RespValue.integer(count(kind))));
@@ -71,6 +73,7 @@ final class Listener {
     var replies = new ArrayList<RespValue>();
     for (var name : unwanted.isEmpty() ? List.copyOf(names.get(kind)) : unwanted) {
       if (names.get(kind).remove(name)) {
+        allNames--;
         channels.remove(kind, name, client);
         memory.resize(memory.bytes() - bytesOf(name));
       }
@@ -111,7 +114,7 @@ final class Listener {
     return names.get(kind).contains(name);
   }
 
-  boolean isActive() { return size(Kind.CHANNEL) + size(Kind.PATTERN) + size(Kind.SHARD) > 0; }
+  boolean isActive() { return allNames > 0; }
 
   /** Whether the user may listen to all of them. */
   boolean isAllowed(User user) {

@@ -141,7 +141,8 @@ public final class CommandMeters {
 
   /** @param spec null if the table has no such command */
   public Calls of(CommandSpec spec) {
-    return spec == null ? unknown : byName.computeIfAbsent(spec.name(), this::calls);
+    var known = spec == null ? unknown : byName.get(spec.name());
+    return known == null ? byName.computeIfAbsent(spec.name(), this::calls) : known;
   }
 
   /** Returns the nanoseconds that the command has taken. */
