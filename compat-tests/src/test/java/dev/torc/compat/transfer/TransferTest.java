@@ -169,6 +169,16 @@ class TransferTest {
   }
 
   @Test
+  void aStreamWithoutEntriesKeepsItsGroupsWhateverTheirSize() {
+    var source = keep(RedisServer.start(OPEN));
+    write(source, "XADD jobs 7-1 f v; XGROUP CREATE jobs g $ ENTRIESREAD 1; XDEL jobs 7-1");
+    call(source.port(), "EVAL", "for i = 1, 5000 do redis.call('XGROUP', 'CREATECONSUMER', 'jobs', 'g', i) end", "0");
+    assertSucceeds(run("import", save(source)));
+    assertThat(call(cluster.port(0), "XINFO", "GROUPS", "jobs").toString())
+        .contains("name, g, consumers, 5000", "last-delivered-id, 7-1").doesNotContain("first");
+  }
+
+  @Test
   void aFileThatIsCutShortWritesNothing() throws IOException {
     var source = keep(RedisServer.start(OPEN));
     fill(source, false);

@@ -46,6 +46,11 @@ final class LargeKeyLoad {
       addElements(collection);
     } else {
       var stream = (DumpedStream) part.content();
+      if (part.isFirst() && stream.entries().isEmpty()) {
+        // No XADD creates this key, and XSETID needs it.
+        queue(words("XGROUP", "CREATE", head.name(), "first", 0, "MKSTREAM"));
+        queue(words("XGROUP", "DESTROY", head.name(), "first"));
+      }
       stream.entries().forEach(entry -> queue(join(words("XADD", head.name(), entry.id()), entry.fields().stream())));
       if (part.isLast()) {
         addState(stream);
