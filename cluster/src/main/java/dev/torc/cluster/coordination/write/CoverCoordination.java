@@ -28,16 +28,19 @@ final class CoverCoordination extends CompositeCoordination {
 
   private final Request.Write write;
   private final Outcome.Written first;
+  private final boolean isLent;
   private StoredRecord held;
 
   /**
    * @param write with the time that is left
    * @param first the write that has left the collection
+   * @param isLent whether its dot is borrowed. It has seen all earlier writes then, so only the swap may follow
    */
-  CoverCoordination(Request.Write write, Outcome.Written first, ReplyTarget target) {
+  CoverCoordination(Request.Write write, Outcome.Written first, boolean isLent, ReplyTarget target) {
     super(target, write.terms().timeoutMillis());
     this.write = write;
     this.first = first;
+    this.isLent = isLent;
   }
 
   @Override
@@ -57,6 +60,7 @@ final class CoverCoordination extends CompositeCoordination {
           : first, context);
       case Outcome.Refused refused when part == SWAP && refused.reason() == Outcome.Reason.WRONG_TYPE ->
         finish(first, context);
+      case Outcome.Refused refused when isLent -> finish(first, context);
       // Contention means that batches have written the key since the read.
       case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION ->
         writeAgain(context);
@@ -74,6 +78,8 @@ final class CoverCoordination extends CompositeCoordination {
     } else if (mayBeRead && held.shown().filter(it -> it.dot().equals(first.dot())).isPresent()) {
       context.open(new Request.Swap(write.key(), Context.of(held.version()), write.content(), false,
           ChosenLevels.MAJORITY.withWrite(write.level())), new ReplyTarget.Part(this, SWAP));
+    } else if (isLent) {
+      finish(first, context);
     } else {
       writeAgain(context);
     }

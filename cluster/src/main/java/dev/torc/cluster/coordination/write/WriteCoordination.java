@@ -459,6 +459,10 @@ public final class WriteCoordination extends Coordination {
     boolean isItself = dot != null && heldBefore.rank() == dot.hlc() && heldBefore.actor() == dot.actor();
     var earlier = isItself ? new Before(0, 0, false, heldBefore.isUnseen()) : heldBefore;
     before = phase == Phase.REPLICATING_ABOVE ? before : before.or(earlier);
+    // A batch may create a collection after the lenders have answered. It would return when the value expires.
+    if (isLent && earlier.isUnseen() && write.content().expiresAtMillis() != 0 && !write.content().isCollection()) {
+      before = new Before(before.rank(), before.actor(), before.isLive(), true);
+    }
     replication.onTaken(node, context);
     if (loan != null && replication.hasAcknowledged(loan.lender())) {
       loan.endUse(context);
@@ -515,7 +519,7 @@ public final class WriteCoordination extends Coordination {
     if (!replied && replication.quorum().verdict() == Quorum.Verdict.REACHED && before.isUnseen()
         && write.causality().context().isEmpty()) {
       context.end(this);
-      context.open(new CoverCoordination(write.within(leftMillis(context)), written(), target()));
+      context.open(new CoverCoordination(write.within(leftMillis(context)), written(), isLent, target()));
       return;
     }
     if (!replied && phase == Phase.REPLICATING && !write.content().isIncrement()

@@ -218,6 +218,26 @@ class NoReplicaTest {
     assertThat(call("DEL a", "SADD a new", "SMEMBERS a")).containsExactly(":1", ":1", "*1 $3 new");
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCollectionThatASetHasReplacedDoesNotReturnAtItsExpiry(boolean needsActor) {
+    if (needsActor) {
+      call("SADD a old", "DEL a");
+    }
+    schedule.pass(100);
+    var merges = schedule.hold(StoreStep.Merge.class, other);
+    var replies = schedule.pipe(schedule.connect(other), "SET a v PX 2000");
+    merges.awaitOne();
+    assertThat(schedule.call(schedule.connect(replicas[0]), "SADD a member")).containsExactly(":1");
+    schedule.pass(10);
+    merges.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly("+OK");
+    assertThat(call("GET a")).containsExactly("$1 v");
+    schedule.pass(20_000);
+    assertThat(call("SCARD a", "EXISTS a")).containsExactly(":0", ":0");
+  }
+
   @Test
   void aReadThatReachesOnlyFallbacksIsAnErrorUnlessTheyHoldTheValue() {
     call("HSET a f v");
