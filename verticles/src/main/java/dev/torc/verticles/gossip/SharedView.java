@@ -37,6 +37,7 @@ public final class SharedView {
   private volatile Judged judged;
   private volatile Receiver receiver;
   private volatile Topologies topologies;
+  private volatile boolean arePoliciesSaved = true;
   private volatile BiConsumer<List<NodeId>, PeerMessage> outlet = (nodes, lost) -> {};
 
   private record Receiver(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries) {}
@@ -89,6 +90,15 @@ public final class SharedView {
   public void follow(Context context, Consumer<ClusterView> listener) {
     followers.add(new Follower(context, listener));
     context.runOnContext(nothing -> listener.accept(current));
+  }
+
+  /** False while policies are in force whose save the disk has refused. */
+  public boolean arePoliciesSaved() {
+    return arePoliciesSaved;
+  }
+
+  void onPolicySave(boolean isSaved) {
+    arePoliciesSaved = isSaved;
   }
 
   /** Passes a change to gossip, once the cluster has formed. The result arrives on the given context. */

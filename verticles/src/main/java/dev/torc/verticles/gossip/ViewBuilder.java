@@ -54,7 +54,7 @@ final class ViewBuilder {
     this.keys = keys;
     this.hasTopology = hasTopology;
     this.keeping = keeping;
-    this.policySave = new RetriedSave(() -> keeping.policies(gossiper.policies().changed()));
+    this.policySave = new RetriedSave(this::savePolicies);
     this.gossiper = gossiper;
     this.shared = shared;
     this.replicas = replicas;
@@ -123,6 +123,16 @@ final class ViewBuilder {
       policySave.run();
     } finally {
       publish();
+    }
+  }
+
+  private void savePolicies() {
+    try {
+      keeping.policies(gossiper.policies().changed());
+      shared.onPolicySave(true);
+    } catch (EngineException refused) {
+      shared.onPolicySave(false);
+      throw refused;
     }
   }
 

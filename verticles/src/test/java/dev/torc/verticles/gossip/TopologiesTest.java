@@ -39,6 +39,7 @@ class TopologiesTest {
   private final FailingDisk disk = new FailingDisk();
   private final List<TopologyMessage> sent = new ArrayList<>();
   private final List<TopologyRequest.Result> results = new ArrayList<>();
+  private SharedView shared;
   private ViewBuilder views;
 
   @Test
@@ -107,7 +108,9 @@ class TopologiesTest {
     disk.isFailing = true;
     assertThatThrownBy(() -> views.onPolicies(PolicyLayers.EMPTY)).isInstanceOf(EngineException.class);
 
+    assertThat(shared.arePoliciesSaved()).isFalse();
     assertOneLaterWrite(() -> views.onTick(SystemClock.now()));
+    assertThat(shared.arePoliciesSaved()).isTrue();
   }
 
   @Test
@@ -142,7 +145,7 @@ class TopologiesTest {
     var gossiper = new Gossiper(self, List.of(), List.of(), PolicyLayers.EMPTY,
         new GossipConfig("c", 1_000, 3, 1_400, DetectionConfig.DEFAULT, members, 3, 5_000), new SplittableRandom(1));
     gossiper.onTick(now);
-    var shared = new SharedView(new ClusterView(self, List.of(self), Ring.empty(), List.of(SELF), true,
+    shared = new SharedView(new ClusterView(self, List.of(self), Ring.empty(), List.of(SELF), true,
         PolicyTable.EMPTY, gossiper.health(now)), ClusterKey.none(Optional.empty()));
     views = new ViewBuilder(gossiper, shared, 3, disk, new KeyKeeping(shared.key(), null, "", () -> false), true);
     var votes = AcceptorState.none(first.council().getFirst().number());

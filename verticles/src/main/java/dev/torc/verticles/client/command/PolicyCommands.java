@@ -68,7 +68,7 @@ public final class PolicyCommands {
 
   public void delete(KvCommand.PolicyDel del, Consumer<RespValue> reply) {
     if (policies().at(del.prefix()).isEmpty()) {
-      reply.accept(RespValue.ZERO);
+      reply.accept(unchanged(RespValue.ZERO));
     } else {
       change(new PolicyChange(del.prefix(), Optional.empty()), Optional.empty(), RespValue.ONE, reply);
     }
@@ -77,12 +77,21 @@ public final class PolicyCommands {
   /** Sets which notifications about keys the clients of all nodes can get. */
   public void setEvents(EventClasses events, Consumer<RespValue> reply) {
     if (events.equals(policies().events())) {
-      reply.accept(RespValue.OK);
+      reply.accept(unchanged(RespValue.OK));
     } else {
       var given = Policy.of(events);
       change(new PolicyChange(Bytes.EMPTY, Optional.of(given)),
           Optional.of(given.over(policies().at(Bytes.EMPTY).orElse(Policy.NONE))), RespValue.OK, reply);
     }
+  }
+
+  /** A command that changes nothing may repeat a change whose save was refused. */
+  private RespValue unchanged(RespValue done) {
+    return shared.arePoliciesSaved() ? done : notOnDisk();
+  }
+
+  private static RespValue notOnDisk() {
+    return OutcomeReplies.error(new Outcome.Uncertain("the policy could not be written to the disk"));
   }
 
   private PolicyTable policies() {
@@ -123,7 +132,7 @@ public final class PolicyCommands {
       case KEPT -> done;
       case NO_ROOM -> ErrorCode.ERR.error("there are " + PolicyTable.MAX_ENTRIES
           + " policies, which is the limit; a deleted one counts for a week");
-      case NOT_ON_DISK -> OutcomeReplies.error(new Outcome.Uncertain("the policy could not be written to the disk"));
+      case NOT_ON_DISK -> notOnDisk();
     })));
   }
 
