@@ -112,6 +112,16 @@ class ScriptLimitsTest {
     assertThat(Running.reply("return tonumber('0x1' .. ('0'):rep(30)) / 2^120")).isEqualTo("1");
   }
 
+  @ParameterizedTest
+  @Timeout(10)
+  @ValueSource(strings = {"a = a| or a|", "a = a| and a|", "if a then| elseif a then| end",
+      "while a do| do break end| end"})
+  void aLongChainOfJumpsIsCompiledInLinearTime(String statement) {
+    var parts = statement.split("[|]", -1);
+    var script = "local a " + parts[0] + parts[1].repeat(200_000) + parts[2];
+    assertThatThrownBy(() -> Running.run(script)).hasMessageContaining("control structure too long");
+  }
+
   @Test
   void theLimitOfMemoryIsChecked() {
     assertThatThrownBy(() -> new ScriptInput(List.of(), List.of(), 0, 5)).hasMessageContaining("5 bytes");

@@ -247,7 +247,7 @@ final class FunctionBuilder {
     code[jump] = Instruction.setSbx(code[jump], offset);
   }
 
-  /** Both chains as one. */
+  /** Both chains as one. If {@code second} is shorter, it comes first. So a long chain grows in linear time. */
   int join(int first, int second) {
     if (second == NO_JUMP) {
       return first;
@@ -256,8 +256,14 @@ final class FunctionBuilder {
       return second;
     }
     int last = first;
+    int lastOfSecond = second;
     while (before(last) != NO_JUMP) {
+      if (before(lastOfSecond) == NO_JUMP) {
+        setTarget(lastOfSecond, first);
+        return second;
+      }
       last = before(last);
+      lastOfSecond = before(lastOfSecond);
     }
     setTarget(last, second);
     return first;
