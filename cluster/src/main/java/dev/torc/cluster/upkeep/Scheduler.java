@@ -13,7 +13,7 @@ import java.util.function.Predicate;
  * <ul>
  * <li>On an idle shard, slices follow each other without a pause.
  * <li>Between requests, the shard rests as long as each slice took. The work also loads event loops, compactions and
- * the disk.
+ * the disk. A copy of slots has shorter rests, because the cluster may lack a replica until it ends.
  * <li>Waiting requests go first, but background work keeps a quarter of the time.
  * <li>Writes earn further slices for the work that they cause. So it keeps up with writers at full speed.
  * </ul>
@@ -39,6 +39,7 @@ public final class Scheduler {
   /** A long slice has mostly waited for a core. So it raises the cost by little, and its rest is limited. */
   private static final double MAX_RISE = 1.25;
   private static final int MAX_SLICES_OF_REST = 2;
+  private static final int TIMES_SHORTER_FOR_COPY = 3;
 
   /** @param isEarned whether writes have earned it. Then its time is no part of the shares */
   public record Slice(WorkKind kind, int units, boolean isEarned) {}
@@ -122,7 +123,8 @@ public final class Scheduler {
     // Slices that are shorter than usual add up, so that the thread does not sleep after each small step.
     long beganNanos = nowNanos - tookNanos;
     long savedNanos = beganNanos - Math.clamp(restUntilNanos, beganNanos - SLICE_NANOS, beganNanos);
-    restUntilNanos = nowNanos + Math.min(tookNanos, MAX_SLICES_OF_REST * SLICE_NANOS) - savedNanos;
+    long restNanos = Math.min(tookNanos, MAX_SLICES_OF_REST * SLICE_NANOS);
+    restUntilNanos = nowNanos + restNanos / (slice.kind == WorkKind.COPY ? TIMES_SHORTER_FOR_COPY : 1) - savedNanos;
   }
 
   /** At the last {@link #next}. */

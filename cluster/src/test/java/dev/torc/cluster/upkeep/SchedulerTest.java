@@ -43,6 +43,13 @@ class SchedulerTest {
     assertThat(share(EXPIRY)).isCloseTo(0.5, within(0.02));
   }
 
+  @Test
+  void betweenRequestsACopyGetsThreeQuartersOrMore() {
+    left.put(COPY, ENDLESS);
+    serve(20 * MILLI, 20_000);
+    assertThat(share(COPY)).isBetween(0.75, 0.85);
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1_000, 8_000, 30_000})
   void aRequestWaitsForOneSliceWhateverAUnitCosts(long nanos) {
