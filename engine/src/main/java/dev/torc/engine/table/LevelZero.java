@@ -12,11 +12,11 @@ import org.rocksdb.MutableColumnFamilyOptions;
  */
 enum LevelZero {
   USUAL(20),
-  HELD(48),
+  HELD(64),
   /** The usual limit would stall writes while the held files are compacted. */
-  DRAINING(48);
+  DRAINING(64);
 
-  static final int MAX_HELD_FILES = 16;
+  static final int MAX_HELD_FILES = 32;
   /** RocksDB's default trigger of a compaction. */
   private static final int USUAL_FILES = 4;
   private static final int FILES_UNTIL_STOP = 16;
@@ -25,6 +25,11 @@ enum LevelZero {
 
   LevelZero(int stalledFiles) {
     this.stalledFiles = stalledFiles;
+  }
+
+  /** For a database that is opened with so many flushed files. */
+  static LevelZero of(long files) {
+    return files + USUAL_FILES >= USUAL.stalledFiles ? DRAINING : USUAL;
   }
 
   /**

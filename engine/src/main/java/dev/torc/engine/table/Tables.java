@@ -133,7 +133,7 @@ public final class Tables implements AutoCloseable {
   /** A process that has ended during a copy may leave more flushed files than the usual limit allows. */
   private Tables withHeldFiles() {
     try {
-      follow(flushedFiles() >= LevelZero.MAX_HELD_FILES ? LevelZero.DRAINING : LevelZero.USUAL);
+      follow(LevelZero.of(flushedFiles()));
     } catch (RocksDBException notNow) {
       // The next call of paceCompactions repeats it.
     }

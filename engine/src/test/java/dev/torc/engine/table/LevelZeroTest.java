@@ -29,6 +29,7 @@ class LevelZeroTest {
 
   @Test
   void aHoldEndsWithAllDueCompactionsAndOnlyThenTheUsualLimitsReturn() {
+    assertThat(LevelZero.of(20)).as("after a restart").isEqualTo(LevelZero.DRAINING);
     assertThat(LevelZero.HELD.next(false, 10, true, ROOM)).isEqualTo(LevelZero.DRAINING);
     assertThat(LevelZero.DRAINING.next(false, 25, false, ROOM)).isEqualTo(LevelZero.DRAINING);
     assertThat(LevelZero.DRAINING.next(true, 1, true, ROOM)).isEqualTo(LevelZero.DRAINING);
