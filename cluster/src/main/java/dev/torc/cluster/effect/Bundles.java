@@ -185,7 +185,7 @@ public final class Bundles {
       case Outcome.Incremented number -> 0;
       case Outcome.NotIncremented error -> 0;
       case Outcome.Listed listed -> listed.keys().stream().mapToLong(key -> key.bytes().size()).sum();
-      case Outcome.Executed executed -> executed.reply().size();
+      case Outcome.Executed executed -> executed.reply().size() + keyBytes(executed);
       case Outcome.Redirected redirected -> 0;
       case Outcome.LacksTime late -> 0;
       case Outcome.Swapped swapped -> 0;
@@ -199,6 +199,14 @@ public final class Bundles {
       case Outcome.Refused refused -> 0;
       case Outcome.Uncertain uncertain -> 0;
     };
+  }
+
+  private static long keyBytes(Outcome.Executed executed) {
+    long bytes = 0;
+    for (int i = 0; i < executed.versions().size(); i++) {
+      bytes += executed.versions().get(i).key().bytes().size();
+    }
+    return bytes;
   }
 
   private static long bytesOf(StoreStep step) {
