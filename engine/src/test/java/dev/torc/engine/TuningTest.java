@@ -23,8 +23,10 @@ import org.rocksdb.RocksDB;
 
 /** The effects that RocksDB's options must have on data that does not fit into memory. */
 class TuningTest {
-  private static final int KEYS = 12_000;
+  private static final int KEYS = 14_000;
   private static final int VALUE_LONGS = 80;
+  /** More records than a block holds. */
+  private static final int STRIDE = 7;
   private static final int BATCH = 1_000;
 
   @TempDir
@@ -47,14 +49,14 @@ class TuningTest {
   @Test
   void recordsThatAreReadOnceDoNotDisplaceIndexesAndFilters() throws Exception {
     var keys = IntStream.range(0, KEYS).mapToObj(i -> "k" + i)
-        .sorted(Comparator.comparingInt(key -> Key.of(Bytes.of(key)).slot())).toList();
+        .sorted(Comparator.comparing(key -> Key.of(Bytes.of(key)))).toList();
     try (var database = Scratch.database(directory, Scratch.BOOT)) {
       var store = Scratch.store(database, 1);
       var random = new SplittableRandom(1);
       perform(store, keys.stream().map(key -> Scratch.put(key, value(random))).toList());
     }
     Rot.compact(directory);
-    var reads = IntStream.range(0, KEYS / 4).mapToObj(i -> Scratch.fetch(keys.get(4 * i))).toList();
+    var reads = IntStream.range(0, KEYS / STRIDE).mapToObj(i -> Scratch.fetch(keys.get(STRIDE * i))).toList();
     // RocksDB counts by thread for all databases together, so another database can report the count.
     try (var database = Scratch.database(directory, Scratch.BOOT);
         var any = RocksDB.open(directory.resolve("any").toString())) {
