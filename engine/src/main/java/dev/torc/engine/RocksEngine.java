@@ -52,6 +52,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RocksEngine implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksEngine.class);
+  private static final long MAX_STALL_MILLIS = 600_000;
 
   private final DirectoryLock lock;
   private final Database database;
@@ -388,15 +389,30 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
-  /** Repeats these calls of {@link #save} while RocksDB stalls writes. For a node that does not serve yet. */
+  /**
+   * Repeats these calls of {@link #save} while RocksDB stalls writes. For a node that does not serve yet.
+   *
+   * @throws EngineException also if the stall does not end, as on a full disk
+   */
   public static void outlastStall(Runnable saves) {
-    while (true) {
+    outlastStall(saves, MAX_STALL_MILLIS);
+  }
+
+  static void outlastStall(Runnable saves, long maxMillis) {
+    for (long waitedMillis = 0;; waitedMillis += HeldWrites.RETRY_MILLIS) {
       try {
         saves.run();
         return;
       } catch (EngineException refused) {
         if (!WriteStall.isOne(refused.getCause())) {
           throw refused;
+        }
+        if (waitedMillis >= maxMillis) {
+          throw new EngineException("RocksDB has stalled writes for " + maxMillis / 1_000
+              + " s; check the free space and the speed of the disk", refused);
+        }
+        if (waitedMillis == 0) {
+          LOG.info("RocksDB stalls writes; waiting up to {} s for its compactions", maxMillis / 1_000);
         }
         LockSupport.parkNanos(HeldWrites.RETRY_MILLIS * 1_000_000);
       }
