@@ -11,13 +11,14 @@ import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
  * only after the locks that the step has found have ended. A read, or a step that lends, is then performed again. A
- * write is stored already. The answer to an increment must contain what the batch has done to its counter, so its
- * record is merged once more.
+ * write is stored already, but two kinds are merged once more to learn what the batch has done. An increment returns
+ * the whole count. A value with an expiry must replace a collection that the batch has created.
  *
  * <p>
  * A level that must not depend on a majority waits for a limited time beyond the round trip, and then takes the first
@@ -65,9 +66,7 @@ final class LockWait extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (isFree) {
-      finish(locked.answer() instanceof StoreAnswer.Merged first && answer instanceof StoreAnswer.Merged again
-          ? new StoreAnswer.Merged(first.before(), again.counts())
-          : answer, context);
+      finish(combinedWith(answer), context);
     } else if (answer instanceof BatchAnswer.Conflicting && context.isOpen(call.operation())) {
       if (patienceMillis == Long.MAX_VALUE) {
         call.operation().allowForPieces(context.config());
@@ -76,22 +75,41 @@ final class LockWait extends Coordination {
       start(context);
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
-    } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly() && !mergesCounts()
-        && !(write instanceof LendStep || write instanceof LoanStep)) {
-      finish(locked.answer(), context);
     } else {
       isFree = true;
-      context.ask(this, replica, call.step());
+      secondStep().ifPresentOrElse(step -> context.ask(this, replica, step), () -> finish(locked.answer(), context));
     }
   }
 
-  private boolean mergesCounts() {
-    return call.step() instanceof StoreStep.Merge merge && merge.incoming().hasCounts();
+  /** Empty if the first answer counts. */
+  private Optional<StoreStep> secondStep() {
+    if (!(call.step() instanceof StoreStep.OnKey step) || step.isReadOnly() || step instanceof LendStep
+        || step instanceof LoanStep || step instanceof StoreStep.Merge merge && merge.incoming().hasCounts()) {
+      return Optional.of(call.step());
+    }
+    if (!call.operation().mayUncoverCollection()) {
+      return Optional.empty();
+    }
+    return locked.answer() instanceof StoreAnswer.Stored stored
+        ? Optional.of(new StoreStep.Merge(step.key(), stored.record()))
+        : Optional.of(call.step()).filter(StoreStep.Merge.class::isInstance);
+  }
+
+  private StoreAnswer combinedWith(StoreAnswer second) {
+    boolean isUnseen = call.operation().mayUncoverCollection() && second instanceof StoreAnswer.Merged merged
+        && merged.before().isUnseen();
+    return switch (locked.answer()) {
+      case StoreAnswer.Stored first ->
+        new StoreAnswer.Stored(first.dot(), first.record(), first.before().orUnseen(isUnseen), first.unseen());
+      case StoreAnswer.Merged first when second instanceof StoreAnswer.Merged again ->
+        new StoreAnswer.Merged(first.before().orUnseen(isUnseen), again.counts());
+      default -> second;
+    };
   }
 
   @Override
   public void onMoved(NodeId replica, EventContext context) {
-    finish(new StoreAnswer.Moved(context.ring().epoch()), context);
+    finish(combinedWith(new StoreAnswer.Moved(context.ring().epoch())), context);
   }
 
   @Override

@@ -287,7 +287,11 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
     public Before or(Before other) {
       var later = new Dot(actor, rank).compareTo(new Dot(other.actor, other.rank)) >= 0 ? this : other;
-      return isUnseen == other.isUnseen ? later : new Before(later.rank, later.actor, later.isLive, true);
+      return later.orUnseen(isUnseen || other.isUnseen);
+    }
+
+    public Before orUnseen(boolean isAlsoUnseen) {
+      return isAlsoUnseen ? new Before(rank, actor, isLive, true) : this;
     }
   }
 }

@@ -129,6 +129,11 @@ public abstract class Coordination {
     return false;
   }
 
+  /** Whether it writes a value that expires. A collection that stayed beside the value would return then. */
+  public boolean mayUncoverCollection() {
+    return false;
+  }
+
   /** Called again and again once the operation is older than {@code hint.after}, so that it finds silent replicas. */
   public void onSilence(EventContext context) {}
 

@@ -3,13 +3,14 @@ package dev.torc.cluster.coordination.write;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
-import dev.torc.protocol.command.option.Level;
-import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * Makes a plain {@code SET} or {@code DEL} again, because a replica held a collection that this node's store had not
@@ -28,19 +29,19 @@ final class CoverCoordination extends CompositeCoordination {
 
   private final Request.Write write;
   private final Outcome.Written first;
-  private final boolean isLent;
+  private boolean onlySwaps;
   private StoredRecord held;
 
   /**
    * @param write with the time that is left
    * @param first the write that has left the collection
-   * @param isLent whether its dot is borrowed. It has seen all earlier writes then, so only the swap may follow
+   * @param onlySwaps whether that write is above all earlier ones, so that no plain write may follow
    */
-  CoverCoordination(Request.Write write, Outcome.Written first, boolean isLent, ReplyTarget target) {
+  CoverCoordination(Request.Write write, Outcome.Written first, boolean onlySwaps, ReplyTarget target) {
     super(target, write.terms().timeoutMillis());
     this.write = write;
     this.first = first;
-    this.isLent = isLent;
+    this.onlySwaps = onlySwaps;
   }
 
   @Override
@@ -54,13 +55,19 @@ final class CoverCoordination extends CompositeCoordination {
   public void onPart(int part, Outcome outcome, EventContext context) {
     switch (outcome) {
       case Outcome.Found found -> onRead(found.record(), context);
+      // A write with a lower rank may have changed the version. It leaves the collection to this one.
+      case Outcome.Swapped swapped when !swapped.isDone() && write.content().expiresAtMillis() != Content.NEVER
+          && leftMillis(context) > 1 -> {
+        onlySwaps = true;
+        start(context);
+      }
       case Outcome.Swapped swapped -> finish(swapped.isDone()
           ? new Outcome.Written(swapped.context().version().greatest(), first.existed(), swapped.context(),
               first.replicas())
           : first, context);
       case Outcome.Refused refused when part == SWAP && refused.reason() == Outcome.Reason.WRONG_TYPE ->
         finish(first, context);
-      case Outcome.Refused refused when isLent -> finish(first, context);
+      case Outcome.Refused refused when onlySwaps -> finish(first, context);
       // Contention means that batches have written the key since the read.
       case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION ->
         writeAgain(context);
@@ -78,7 +85,7 @@ final class CoverCoordination extends CompositeCoordination {
     } else if (mayBeRead && held.shown().filter(it -> it.dot().equals(first.dot())).isPresent()) {
       context.open(new Request.Swap(write.key(), Context.of(held.version()), write.content(), false,
           ChosenLevels.MAJORITY.withWrite(write.level())), new ReplyTarget.Part(this, SWAP));
-    } else if (isLent) {
+    } else if (onlySwaps) {
       finish(first, context);
     } else {
       writeAgain(context);

@@ -299,6 +299,13 @@ public final class WriteCoordination extends Coordination {
   }
 
   @Override
+  public boolean mayUncoverCollection() {
+    var content = write.content();
+    return content.expiresAtMillis() != Content.NEVER && !content.isCollection()
+        && write.causality().context().isEmpty();
+  }
+
+  @Override
   public boolean keepsHints() {
     return true;
   }
@@ -367,6 +374,7 @@ public final class WriteCoordination extends Coordination {
   private void onStored(StoreAnswer.Stored stored, EventContext context) {
     dot = stored.dot();
     if (phase == Phase.PUTTING_ABOVE) {
+      before = before.orUnseen(stored.before().isUnseen() && mayUncoverCollection());
       writtenContext = contextAbove(stored);
     } else {
       before = stored.before();
@@ -458,11 +466,9 @@ public final class WriteCoordination extends Coordination {
     // A hint or a repair may have brought this write first. It then says nothing about the value that it replaces.
     boolean isItself = dot != null && heldBefore.rank() == dot.hlc() && heldBefore.actor() == dot.actor();
     var earlier = isItself ? new Before(0, 0, false, heldBefore.isUnseen()) : heldBefore;
-    before = phase == Phase.REPLICATING_ABOVE ? before : before.or(earlier);
-    // A batch may create a collection after the lenders have answered. It would return when the value expires.
-    if (isLent && earlier.isUnseen() && write.content().expiresAtMillis() != 0 && !write.content().isCollection()) {
-      before = new Before(before.rank(), before.actor(), before.isLive(), true);
-    }
+    before = phase == Phase.REPLICATING_ABOVE
+        ? before.orUnseen(earlier.isUnseen() && mayUncoverCollection())
+        : before.or(earlier);
     replication.onTaken(node, context);
     if (loan != null && replication.hasAcknowledged(loan.lender())) {
       loan.endUse(context);
@@ -519,7 +525,8 @@ public final class WriteCoordination extends Coordination {
     if (!replied && replication.quorum().verdict() == Quorum.Verdict.REACHED && before.isUnseen()
         && write.causality().context().isEmpty()) {
       context.end(this);
-      context.open(new CoverCoordination(write.within(leftMillis(context)), written(), isLent, target()));
+      context.open(new CoverCoordination(write.within(leftMillis(context)), written(), phase == Phase.REPLICATING_ABOVE,
+          target()));
       return;
     }
     if (!replied && phase == Phase.REPLICATING && !write.content().isIncrement()
