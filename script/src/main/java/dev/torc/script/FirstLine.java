@@ -12,6 +12,8 @@ import java.util.Set;
  * @param size the bytes before the line's end; 0 without such a line
  */
 record FirstLine(int size, Set<ScriptFlag> flags) {
+  /** Each word is an object. So the rest of a longer line stays one word, which is invalid. */
+  static final int MAX_WORDS = 1000;
   private static final String FLAGS = "flags=";
 
   static FirstLine of(byte[] text) {
@@ -25,7 +27,7 @@ record FirstLine(int size, Set<ScriptFlag> flags) {
     if (end == text.length) {
       throw new ScriptException("Invalid script shebang");
     }
-    var words = LuaString.constant(Arrays.copyOf(text, end)).text().strip().split("\\s+", -1);
+    var words = LuaString.constant(Arrays.copyOf(text, end)).text().strip().split("\\s+", MAX_WORDS);
     if (!words[0].equals("#!lua")) {
       throw new ScriptException("Unexpected engine in script shebang: " + words[0]);
     }
@@ -35,7 +37,7 @@ record FirstLine(int size, Set<ScriptFlag> flags) {
         throw new ScriptException("Unknown lua shebang option: " + words[i]);
       }
       var listed = words[i].substring(FLAGS.length());
-      for (var word : listed.isEmpty() ? new String[0] : listed.split(",", -1)) {
+      for (var word : listed.isEmpty() ? new String[0] : listed.split(",", MAX_WORDS)) {
         flags.add(flag(word));
       }
     }

@@ -25,7 +25,7 @@ record LibraryLine(int size, String name) {
     if (end == bytes.length) {
       throw new ScriptException("Invalid library metadata");
     }
-    var words = LuaString.constant(Arrays.copyOf(bytes, end)).text().strip().split("\\s+", -1);
+    var words = LuaString.constant(Arrays.copyOf(bytes, end)).text().strip().split("\\s+", FirstLine.MAX_WORDS);
     String name = null;
     for (int i = 1; i < words.length; i++) {
       if (!words[i].regionMatches(true, 0, NAME, 0, NAME.length())) {

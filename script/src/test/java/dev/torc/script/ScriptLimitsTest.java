@@ -15,6 +15,13 @@ class ScriptLimitsTest {
   private static final int TURNS = 10;
 
   @ParameterizedTest
+  @ValueSource(strings = {" flags=", ",no-writes"})
+  void theWordsOfAFirstLineAreLimited(String word) {
+    var script = "#!lua flags=no-writes" + word.repeat(FirstLine.MAX_WORDS) + "\nreturn 1";
+    assertThatThrownBy(() -> Running.run(script)).hasMessageContaining("Unexpected flag");
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"while true do end", "repeat until false", "for i = 1, 1e18 do end",
       "for i = 2, 1, 0 do end", "local function f() return f() end f()", "while true do pcall(error) end",
       "while true do pcall(function() while true do end end) end",
@@ -50,6 +57,7 @@ class ScriptLimitsTest {
       "local t = {} for i = 1, 200 do t[i] = loadstring('--' .. ('x'):rep(1e4)) end",
       "local t = {} for i = 1, 200 do t[i] = loadstring('local ' .. ('x'):rep(1e4), 'name') end",
       "local t = {} for i = 1, 200 do t[i] = loadstring('return [[' .. ('x'):rep(1e4) .. ']]')() end",
+      "local s = ('x'):rep(3e5) redis.pcall('xadd', 'k', '*', s, s, s, s)",
       "return cjson.decode('[' .. ('[],'):rep(1e4) .. '1]')",
       "return cmsgpack.unpack('\\221\\0\\15\\255\\255' .. ('\\144'):rep(1048575))",
       "return ('x'):rep(1e5):gsub('x', ('y'):rep(100))",
@@ -61,6 +69,8 @@ class ScriptLimitsTest {
       "local s = ('x'):rep(5000) local function f(n) math.max(s:byte(1, -1)) if n > 0 then f(n - 1) end end f(100)",
       "local t = {} for i = 1, 100 do coroutine.wrap(function() "
           + "local a, s = 1, ('x'):rep(1e5) t[i] = function() return a end coroutine.yield() end)() end",
+      "local function f(n) local t = {('x'):rep(1e5), 1} "
+          + "table.sort(t, function(a, b) b, t[1] = 1, 1 if n > 0 then f(n - 1) end end) end f(50)",
       "while true do pcall(string.rep, 'x', 1e9) end"})
   void aRunEndsWhenItsMemoryIsUsedUp(String script) {
     assertThat(Running.run(script).end()).isEqualTo(End.MEMORY);
@@ -98,9 +108,21 @@ class ScriptLimitsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"local x = s + 0", "tonumber(s)", "for j = s, 0 do end", "s:sub(2)", "('%q'):format(s)",
-      "cjson.decode(s)", "cmsgpack.pack({s})", "table.concat({s})", "next(t)", "for k, v in pairs(t) do end"})
+      "cjson.decode(s)", "cmsgpack.pack({s})", "table.concat({s})", "next(t)", "for k, v in pairs(t) do end",
+      "t[s] = 1", "cjson.encode({t})", "cmsgpack.pack({t})"})
   void workOnALargeValueCountsAsManySteps(String work) {
     var script = "local s, t = ('1'):rep(1e5), {unpack({}, 1, 7000)} for i = 1, 5000 do " + work + " end";
+    assertThat(Running.run(script, new MemoryStore(TURNS)).end()).isEqualTo(End.TIME);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"local t = {} for i = 1, 2000 do t[2^52 + i * (2^32 - 1)] = 1 end",
+      "local t = {} for i = 1, 1024 do t[-i] = 1 end for i = 1, 3000 do t[-i] = nil t[-i - 1024] = 1 end",
+      "local e, t = {set = {unpack({}, 1, 7000)}}, {} for i = 1, 3000 do t[i] = e end return t",
+      "local f = loadstring('local a = 0 ' .. ('a=a+1 '):rep(1000)) for i = 1, 3000 do f() end",
+      "local function f(...) for i = 1, 3000 do type(...) end end f(unpack({}, 1, 7000))",
+      "local f = loadstring('return #nil', ('x'):rep(1e5)) for i = 1, 3000 do pcall(f) end"})
+  void muchWorkInFewIterationsCountsAsManySteps(String script) {
     assertThat(Running.run(script, new MemoryStore(TURNS)).end()).isEqualTo(End.TIME);
   }
 
@@ -120,6 +142,15 @@ class ScriptLimitsTest {
     var parts = statement.split("[|]", -1);
     var script = "local a " + parts[0] + parts[1].repeat(200_000) + parts[2];
     assertThatThrownBy(() -> Running.run(script)).hasMessageContaining("control structure too long");
+  }
+
+  @ParameterizedTest
+  @Timeout(10)
+  @ValueSource(strings = {"", "local x "})
+  void theTimeToCompileANameDoesNotGrowWithTheOuterFunctions(String declaration) {
+    var function = "local function f(" + "a,".repeat(190) + "a) ";
+    var script = declaration + function.repeat(150) + "local function f() " + "x=x ".repeat(200_000);
+    assertThat(Running.reply(script + "end ".repeat(151) + "return 1")).isEqualTo("1");
   }
 
   @Test

@@ -63,6 +63,10 @@ final class FunctionBuilder {
   private int[] lines = new int[16];
   private final List<Object> constants = new ArrayList<>();
   private final Map<Object, Integer> constantIndexes = new LinkedHashMap<>();
+  /** Apart from the numbers, because a map searches colliding keys of different classes one by one. */
+  private final Map<Object, Integer> stringIndexes = new LinkedHashMap<>();
+  /** In {@link #main}: how many variables of each name exist in all open functions. Other names are global. */
+  private final Map<String, Integer> activeNames = new LinkedHashMap<>();
   private final List<LocalVariable> variables = new ArrayList<>();
   /** The local variables that exist here, as indexes of {@link #variables}. The place in the list is the register. */
   private final List<Integer> active = new ArrayList<>();
@@ -198,7 +202,8 @@ final class FunctionBuilder {
 
   int constant(Object value) {
     Object key = value == null ? NIL : value instanceof Double number && number == 0 ? (Object) 0.0 : value;
-    var known = constantIndexes.get(key);
+    var indexes = value instanceof LuaString ? stringIndexes : constantIndexes;
+    var known = indexes.get(key);
     if (known != null) {
       return known;
     }
@@ -207,7 +212,7 @@ final class FunctionBuilder {
     }
     charge(ENTRY_BYTES + (value instanceof LuaString it ? it.size() : 0));
     constants.add(value);
-    constantIndexes.put(key, constants.size() - 1);
+    indexes.put(key, constants.size() - 1);
     return constants.size() - 1;
   }
 
@@ -378,6 +383,7 @@ final class FunctionBuilder {
     for (int i = 0; i < count; i++) {
       int index = declared.removeFirst();
       active.add(index);
+      main.activeNames.merge(variables.get(index).name(), 1, Integer::sum);
       variables.set(index, new LocalVariable(variables.get(index).name(), size, 0));
     }
   }
@@ -392,6 +398,7 @@ final class FunctionBuilder {
     while (active.size() > remaining) {
       int index = active.removeLast();
       var variable = variables.get(index);
+      main.activeNames.computeIfPresent(variable.name(), (name, count) -> count == 1 ? null : count - 1);
       variables.set(index, new LocalVariable(variable.name(), variable.start(), size));
     }
   }
@@ -405,7 +412,8 @@ final class FunctionBuilder {
 
   Operand variable(LuaString name) {
     var operand = Operand.nothing();
-    if (!find(name.text(), operand, true)) {
+    var text = name.text();
+    if (!main.activeNames.containsKey(text) || !find(text, operand, true)) {
       operand.become(Kind.GLOBAL, constant(name));
     }
     return operand;
@@ -418,6 +426,13 @@ final class FunctionBuilder {
         if (!isOwn) {
           markUpvalue(register);
         }
+        return true;
+      }
+    }
+    // The outer functions do not change while this one is read. So each name is searched there only once.
+    for (int i = 0; i < upvalues.size(); i++) {
+      if (upvalues.get(i).name.equals(name)) {
+        operand.become(Kind.UPVALUE, i);
         return true;
       }
     }
@@ -439,11 +454,6 @@ final class FunctionBuilder {
   }
 
   private int upvalue(String name, Operand found) {
-    for (int i = 0; i < upvalues.size(); i++) {
-      if (upvalues.get(i).kind == found.kind && upvalues.get(i).info == found.info) {
-        return i;
-      }
-    }
     checkLimit(upvalues.size() + 1, MAX_UPVALUES, "upvalues");
     charge(ENTRY_BYTES);
     upvalues.add(new Upvalue(name, found.kind, found.info));

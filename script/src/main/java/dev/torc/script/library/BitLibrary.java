@@ -1,7 +1,6 @@
 package dev.torc.script.library;
 
 import dev.torc.script.machine.Arguments;
-import dev.torc.script.machine.Operators;
 import dev.torc.script.value.LuaTable;
 import java.util.Locale;
 
@@ -38,11 +37,7 @@ final class BitLibrary {
   }
 
   private static int bits(Arguments in, int argument) {
-    var number = Operators.toNumber(in.at(argument));
-    if (number == null) {
-      throw in.wrongType(argument, "number");
-    }
-    return (int) Double.doubleToRawLongBits(number + ROUNDING);
+    return (int) Double.doubleToRawLongBits(in.number(argument) + ROUNDING);
   }
 
   private static Object all(Arguments in, Operation operation) {

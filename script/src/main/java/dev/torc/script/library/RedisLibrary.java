@@ -4,6 +4,8 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.script.host.End;
+import dev.torc.script.host.RunStopped;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.machine.LuaError;
 import dev.torc.script.machine.Operators;
@@ -109,7 +111,19 @@ final class RedisLibrary {
         }
       }
     }
+    checkSize(words, in.memory().limit());
     return words.isEmpty() ? null : words;
+  }
+
+  /** A string counts once in Lua, but a command may copy it for each of its places. */
+  private static void checkSize(List<Bytes> words, long maxBytes) {
+    long bytes = 0;
+    for (var word : words) {
+      bytes += word.size();
+    }
+    if (bytes > maxBytes) {
+      throw new RunStopped(End.MEMORY, "a command of the script needs more than " + maxBytes + " bytes of memory");
+    }
   }
 
   private static Object checkRights(Arguments in) {

@@ -36,6 +36,7 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
       throw error(in, WRONG_NAME);
     }
     var all = RunState.of(in).functions;
+    in.machine().spendOnBytes((long) all.size() * made.name.length());
     if (all.stream().anyMatch(other -> other.name.equals(made.name))) {
       throw error(in, "Function already exists in the library");
     }
@@ -93,6 +94,7 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
     }
     var flags = EnumSet.noneOf(ScriptFlag.class);
     for (int i = 1; words.get(i) != null; i++) {
+      in.machine().spend(1);
       flags.add(ScriptFlag.find(text(in, words.get(i), "unknown flag given").text(), false)
           .orElseThrow(() -> error(in, "unknown flag given")));
     }

@@ -122,6 +122,7 @@ final class StringFormat {
       result.add(text);
       return;
     }
+    in.machine().spendOnBytes(text.size());
     var shown = text.cText();
     pad(precision >= 0 && precision < shown.length() ? shown.substring(0, precision) : shown);
   }

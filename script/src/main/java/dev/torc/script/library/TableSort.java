@@ -103,6 +103,7 @@ final class TableSort {
         }
         left = get(++i);
       }
+      in.machine().keep(new Object[] {left});
       Object right = get(--j);
       while (isLess(pivot, right)) {
         if (j < low) {
@@ -110,6 +111,7 @@ final class TableSort {
         }
         right = get(--j);
       }
+      in.machine().dropKept();
       if (j < i) {
         break;
       }

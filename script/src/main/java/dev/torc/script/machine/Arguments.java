@@ -93,6 +93,7 @@ public final class Arguments {
     if (at(number) instanceof Double value) {
       return value;
     }
+    machine.spendOnOperand(at(number));
     var value = Operators.toNumber(at(number));
     if (value == null) {
       throw wrongType(number, "number");

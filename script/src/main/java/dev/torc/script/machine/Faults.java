@@ -10,6 +10,8 @@ import dev.torc.script.value.LuaString;
  */
 final class Faults {
   static final int NO_REGISTER = -1;
+  /** The text of an error needs a search in the whole code of a function, and the name of its source. */
+  private static final int ERROR_STEPS = 250;
 
   private final Machine machine;
 
@@ -29,6 +31,7 @@ final class Faults {
 
   /** An error without a place. */
   LuaError withoutPlace(String message) {
+    machine.spend(ERROR_STEPS);
     return new LuaError(LuaString.of(LuaString.bytes(message), machine.memory()));
   }
 

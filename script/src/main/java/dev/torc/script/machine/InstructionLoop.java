@@ -15,6 +15,7 @@ import dev.torc.script.value.Memory;
  */
 final class InstructionLoop {
   private static final int ITEMS_IN_BATCH = 50;
+  private static final int INSTRUCTIONS_PER_STEP = 16;
 
   private final Machine machine;
   private final Operators operators;
@@ -37,6 +38,7 @@ final class InstructionLoop {
   /** Runs a call and all that it calls in the script, until it returns or a coroutine pauses. */
   Object execute(Frame start) {
     var call = start;
+    int executed = 0;
     while (true) {
       Object[] r = call.registers;
       Prototype prototype = call.prototype;
@@ -45,6 +47,9 @@ final class InstructionLoop {
       int at = call.at;
       boolean isSameCall = true;
       while (isSameCall) {
+        if (++executed % INSTRUCTIONS_PER_STEP == 0) {
+          machine.spend(1);
+        }
         int i = code[at++];
         call.at = at;
         int a = i >>> 6 & 0xff;
@@ -239,7 +244,6 @@ final class InstructionLoop {
           ? machine.replace(call, closure, values, from, count)
           : machine.enter(closure, call, values, from, count);
     }
-    machine.spend(1);
     Object result = machine.invoke((NativeFunction) function, call, values, from, count);
     if (!machine.hasPaused()) {
       call.deliver(result);
@@ -248,8 +252,9 @@ final class InstructionLoop {
   }
 
   /** @param count -1 if it is open */
-  private static Object results(Frame call, int from, int count) {
+  private Object results(Frame call, int from, int count) {
     if (count < 0) {
+      machine.spendOnValues(call.open.length);
       return call.valuesFrom(from);
     }
     if (count == 0) {

@@ -8,6 +8,8 @@ import dev.torc.script.value.LuaFunction;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
 import dev.torc.script.value.Memory;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * One run of a script. A call from the script to a function of the script adds a {@link Frame}, and
@@ -31,6 +33,8 @@ public final class Machine {
   private final Faults faults = new Faults(this);
   private final InstructionLoop interpreter;
   private final LibraryState state;
+  /** The values that Java's stack holds while it calls the script. The script may drop its own references. */
+  private final List<Object[]> kept = new ArrayList<>();
   private LuaTable globals;
   private int steps = STEPS_BETWEEN_CHECKS;
 
@@ -56,7 +60,7 @@ public final class Machine {
       LuaFunction nextIndex) {
     this.host = host;
     this.state = state;
-    this.memory = new Memory(memoryBytes, this::roots);
+    this.memory = new Memory(memoryBytes, this::roots, this::spendOnBytes);
     this.operators = new Operators(this, ofStrings);
     this.interpreter = new InstructionLoop(this, next, nextIndex);
   }
@@ -89,6 +93,20 @@ public final class Machine {
     live.add(globals);
     live.add(coroutine);
     live.add(frame);
+    for (var values : kept) {
+      live.addBytes((long) values.length * Integer.BYTES);
+      live.addAll(values);
+    }
+  }
+
+  /** The values count as live until {@link #dropKept}, or until an error ends the library function. */
+  public void keep(Object... values) {
+    kept.add(values);
+  }
+
+  /** Ends the latest {@link #keep}. */
+  public void dropKept() {
+    kept.removeLast();
   }
 
   // ---- time
@@ -109,6 +127,11 @@ public final class Machine {
     spend((int) Math.min(bytes / BYTES_PER_STEP, STEPS_BETWEEN_CHECKS));
   }
 
+  /** Counts the work of passing arguments or results. */
+  void spendOnValues(int count) {
+    spend(1 + count / VALUES_PER_STEP);
+  }
+
   /** Counts an operation that may pass over the whole value. */
   void spendOnOperand(Object value) {
     long bytes = value instanceof LuaString text ? text.size() : value instanceof LuaTable it ? it.footprint() : 0;
@@ -124,6 +147,7 @@ public final class Machine {
     if (++nestedCalls >= MAX_NESTED_CALLS) {
       throw faults.of("C stack overflow");
     }
+    keep(arguments);
     var outer = running;
     Object result;
     if (function instanceof Closure closure) {
@@ -142,6 +166,7 @@ public final class Machine {
     } else {
       result = call(callHandler(function, Faults.NO_REGISTER), withFirst(function, arguments, 0, arguments.length));
     }
+    dropKept();
     nestedCalls--;
     return result;
   }
@@ -159,6 +184,7 @@ public final class Machine {
     var outer = running;
     long outerBuilding = memory.beginBuilding();
     running = new Arguments(this, caller, values, from, count);
+    spendOnValues(count);
     for (int i = 0; i < count; i++) {
       spendOnOperand(values[from + i]);
     }
@@ -187,7 +213,7 @@ public final class Machine {
   }
 
   Frame enter(Closure closure, Frame caller, Object[] values, int from, int count) {
-    spend(1 + count / VALUES_PER_STEP);
+    spendOnValues(count);
     var prototype = closure.prototype;
     var registers = new Object[prototype.registers()];
     int parameters = prototype.parameters();
@@ -244,10 +270,10 @@ public final class Machine {
   // ---- protected calls
 
   /** The state to which the machine returns after an error. */
-  private record Mark(Frame frame, Arguments running, int nestedCalls, long held) {}
+  private record Mark(Frame frame, Arguments running, int nestedCalls, long held, int keptCount) {}
 
   private Mark mark() {
-    return new Mark(frame, running, nestedCalls, memory.held());
+    return new Mark(frame, running, nestedCalls, memory.held(), kept.size());
   }
 
   /** After an error: closures keep only their own variables of the calls that it has ended. */
@@ -261,6 +287,7 @@ public final class Machine {
     frame = mark.frame;
     running = mark.running;
     nestedCalls = mark.nestedCalls;
+    kept.subList(mark.keptCount, kept.size()).clear();
     memory.releaseDownTo(mark.held);
     memory.beginBuilding();
   }
@@ -271,6 +298,7 @@ public final class Machine {
    * @throws LuaError the error; the machine is as before the call
    */
   public Object callProtected(Object function, Object... arguments) {
+    memory.charge((long) arguments.length * Integer.BYTES);
     var mark = mark();
     try {
       return call(function, arguments);

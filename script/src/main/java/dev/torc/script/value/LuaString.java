@@ -109,6 +109,8 @@ public final class LuaString extends Tracked implements Comparable<LuaString> {
       for (int i = bytes.length - 1; i >= 0; i--) {
         value ^= (value << 5) + (value >>> 2) + (bytes[i] & 0xff);
       }
+      // A hash of 0 would be computed at each use. The highest bit changes no place in a table.
+      value = value == 0 ? Integer.MIN_VALUE : value;
       hash = value;
     }
     return value;

@@ -21,6 +21,8 @@ public final class LuaTable extends Identified {
   private static final int ARRAY_SLOT = 20;
   /** A key and a value with a number each, and the link. */
   private static final int HASH_SLOT = 44;
+  /** Less work is a part of the instruction that causes it. */
+  private static final int MIN_COUNTED_BYTES = 512;
 
   /** Null for a table of a library. */
   private final Memory memory;
@@ -87,6 +89,13 @@ public final class LuaTable extends Identified {
     return metatable == null && !readOnly;
   }
 
+  /** A search or a resize can pass over the whole table. So it counts towards the time of the run. */
+  private void onWork(long bytes) {
+    if (bytes >= MIN_COUNTED_BYTES && memory != null) {
+      memory.onWork(bytes);
+    }
+  }
+
   // ---- reading
 
   public Object get(Object key) {
@@ -104,18 +113,8 @@ public final class LuaTable extends Identified {
   }
 
   public Object get(LuaString key) {
-    if (keys.length == 0) {
-      return null;
-    }
-    int place = key.hashCode() & keys.length - 1;
-    do {
-      var found = keys[place];
-      if (found == key || found instanceof LuaString string && string.equals(key)) {
-        return values[place];
-      }
-      place = links[place];
-    } while (place != END);
-    return null;
+    int place = find(key);
+    return place < 0 ? null : values[place];
   }
 
   public Object get(int index) {
@@ -127,19 +126,37 @@ public final class LuaTable extends Identified {
     return place < 0 ? null : values[place];
   }
 
+  private int find(LuaString key) {
+    if (keys.length == 0) {
+      return END;
+    }
+    int place = key.hashCode() & keys.length - 1;
+    long visited = 1;
+    for (; place != END && !key.equals(keys[place]); visited++) {
+      place = links[place];
+    }
+    onWork(visited * (HASH_SLOT + key.size()));
+    return place;
+  }
+
   private int find(double key) {
     if (keys.length == 0) {
       return END;
     }
     int place = place(key);
-    while (place != END && !(keys[place] instanceof Double found && found == key)) {
+    long visited = 1;
+    for (; place != END && !(keys[place] instanceof Double found && found == key); visited++) {
       place = links[place];
     }
+    onWork(visited * HASH_SLOT);
     return place;
   }
 
   /** The place of the key in the hash part, or {@link #END}. */
   private int find(Object key) {
+    if (key instanceof LuaString string) {
+      return find(string);
+    }
     if (key instanceof Double number) {
       return find((double) number);
     }
@@ -147,9 +164,11 @@ public final class LuaTable extends Identified {
       return END;
     }
     int place = place(key);
-    while (place != END && !key.equals(keys[place])) {
+    long visited = 1;
+    for (; place != END && !key.equals(keys[place]); visited++) {
       place = links[place];
     }
+    onWork(visited * HASH_SLOT);
     return place;
   }
 
@@ -247,9 +266,11 @@ public final class LuaTable extends Identified {
       return free;
     }
     // The key in this place belongs to the chain of another place. It moves to the free place.
-    while (links[other] != main) {
+    long visited = 1;
+    for (; links[other] != main; visited++) {
       other = links[other];
     }
+    onWork(visited * HASH_SLOT);
     links[other] = free;
     keys[free] = keys[main];
     values[free] = values[main];
@@ -352,6 +373,7 @@ public final class LuaTable extends Identified {
   }
 
   private void resize(int arraySize, int hashSize) {
+    onWork(footprint());
     var oldArray = array;
     var oldKeys = keys;
     var oldValues = values;
@@ -422,6 +444,7 @@ public final class LuaTable extends Identified {
     while (get(index) != null) {
       index++;
     }
+    onWork((long) index * ARRAY_SLOT);
     return index - 1;
   }
 
@@ -431,6 +454,12 @@ public final class LuaTable extends Identified {
    * @param position -1 before the first entry
    */
   public int next(int position) {
+    int next = entryAfter(position);
+    onWork(((next == END ? array.length + keys.length : next) - (long) position) * Integer.BYTES);
+    return next;
+  }
+
+  private int entryAfter(int position) {
     for (int i = position + 1; i < array.length; i++) {
       if (array[i] != null) {
         return i;

@@ -3,6 +3,7 @@ package dev.torc.script.value;
 import dev.torc.script.host.End;
 import dev.torc.script.host.RunStopped;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The memory of one run. Each new value charges its size before its bytes are allocated. Java frees what the script no
@@ -17,6 +18,7 @@ public final class Memory {
 
   private final long limit;
   private final Consumer<LiveValues> roots;
+  private final LongConsumer work;
   private long used;
   private long charged;
   /** What was charged when the running library function began. */
@@ -26,10 +28,18 @@ public final class Memory {
   private int counts;
   private int serials;
 
-  /** @param roots names the values from which the script can reach all others */
-  public Memory(long limit, Consumer<LiveValues> roots) {
+  /**
+   * @param roots names the values from which the script can reach all others
+   * @param work gets the bytes that a value has passed over, and may end the run
+   */
+  public Memory(long limit, Consumer<LiveValues> roots, LongConsumer work) {
     this.limit = limit;
     this.roots = roots;
+    this.work = work;
+  }
+
+  void onWork(long bytes) {
+    work.accept(bytes);
   }
 
   /** @throws RunStopped if the live values and {@code bytes} more exceed the limit */

@@ -216,8 +216,9 @@ final class FunctionCommands {
       case APPEND -> known;
       case REPLACE -> known.withoutReplacedBy(texts);
     };
+    var loader = functions.loader();
     for (var text : texts) {
-      var library = functions.load(text, CodeLimit.NEW);
+      var library = loader.apply(text);
       if (restore.policy() != FunctionCommand.Policy.REPLACE && next.library(library.name()).isPresent()
           && !(isBroadcast && holds(next, library))) {
         throw new IllegalArgumentException("ERR Library " + library.name() + " already exists");

@@ -14,6 +14,7 @@ import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,18 @@ public final class Functions {
   FunctionLibrary load(Bytes text, CodeLimit limit) {
     return known.libraries.all().stream().filter(library -> library.text().equals(text)).findFirst()
         .orElseGet(() -> compile(text, limit.within(scriptBytes)));
+  }
+
+  /** Loads the new libraries of one command. None begins after the time that one library may take. */
+  Function<Bytes, FunctionLibrary> loader() {
+    long startNanos = nanos.getAsLong();
+    return text -> {
+      if (nanos.getAsLong() - startNanos > MOST_LOADING_NANOS) {
+        throw new IllegalArgumentException("ERR the libraries have taken over " + MOST_LOADING_NANOS / 1_000_000_000
+            + " s to load; send fewer at a time");
+      }
+      return load(text, CodeLimit.NEW);
+    };
   }
 
   private FunctionLibrary compile(Bytes text, CodeLimit limit) {

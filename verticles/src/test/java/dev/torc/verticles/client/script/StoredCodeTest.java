@@ -17,6 +17,7 @@ class StoredCodeTest {
     var nanos = new AtomicLong();
     var functions = new Functions(1 << 20, () -> nanos.addAndGet(6_000_000_000L));
     assertThatThrownBy(() -> functions.load(text, CodeLimit.NEW)).hasMessageContaining("timeout");
+    assertThatThrownBy(() -> functions.loader().apply(text)).hasMessageContaining("over 5 s");
 
     functions.learn(DumpPayload.ofLibraries(List.of(text)), functions.nextRead(), 10 << 20);
 
