@@ -20,6 +20,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.engine.files.DisksFile;
+import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.Bytes;
 import java.io.IOException;
@@ -116,6 +117,21 @@ class OutdatedDatabaseTest {
       LedgerSteps.ask(engine.ledger(), LedgerSteps.end(BATCH, Verdict.COMMITTED));
       assertThat(holds(engine, KEPT)).isTrue();
       assertThat(List.of(SUPERSEDED, KEPT_VOTED, SUPERSEDED_VOTED)).noneMatch(key -> holds(engine, key));
+    }
+  }
+
+  @Test
+  void aFormerDiskKeepsItsSeatInTheCouncilAndAnOlderCopyLosesIt() {
+    try (var engine = open()) {
+      engine.save(MetadataBackup.VOTES, new byte[1]);
+    }
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    try (var engine = open()) {
+      assertThat(engine.load(MetadataBackup.VOTES)).isPresent();
+    }
+    follow(DiskVerdict.Kind.OLDER_COPY, SlotSet.NONE);
+    try (var engine = open()) {
+      assertThat(engine.load(MetadataBackup.VOTES)).isEmpty();
     }
   }
 

@@ -9,6 +9,7 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
+import dev.torc.engine.files.MetadataBackup;
 import dev.torc.verticles.gossip.Keeping;
 import dev.torc.verticles.gossip.Topologies;
 import dev.torc.verticles.start.MembersFile;
@@ -25,7 +26,7 @@ import java.util.Optional;
 record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users,
     Runnable keepIdentity) implements Keeping {
   static final String TOPOLOGY = StartFiles.TOPOLOGY;
-  private static final String VOTES = "votes";
+  private static final String VOTES = MetadataBackup.VOTES;
 
   /** For a node whose identity is on its disk. */
   ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users) {

@@ -5,6 +5,7 @@ import dev.torc.cluster.disk.Disks;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.files.CurrentSlots;
 import dev.torc.engine.files.DisksFile;
+import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,6 +30,10 @@ public final class OutdatedDatabase {
     var place = SetAside.byOperator((isFormer ? "former-" : "older-") + suffix, directory);
     for (var aside : SetAside.unread(directory)) {
       CurrentSlots.limit(aside.in(directory), verdict.salvaged());
+    }
+    if (!isFormer) {
+      // A later copy may have voted under the same seat number. The successor of a former disk has drawn another one.
+      new MetadataBackup(directory).delete(MetadataBackup.VOTES);
     }
     if (!verdict.known().equals(Disks.NONE)) {
       DisksFile.write(directory, DisksFile.read(directory).with(NodeIdentity.inDirectory(directory).id(),

@@ -19,6 +19,8 @@ import java.util.zip.CRC32C;
  * The checksum of each copy is in a file of its own, because format 4 reads the whole copy as the value.
  */
 public final class MetadataBackup {
+  /** The name of the node's seat in the council, with its votes on the topology. */
+  public static final String VOTES = "votes";
   private static final String PREFIX = "torc.kept.";
   private static final String CHECKSUM = "torc.sum.";
 

@@ -110,13 +110,14 @@ final class Volume {
     }
   }
 
-  /** As the engine does. The votes on the topology stay, because they are in a file of their own. */
+  /** As the engine does. */
   void supersede(DiskVerdict verdict) {
     var id = identity.orElseThrow().id;
     store.hints().all().clear();
     store.records().keySet().removeIf(key -> !verdict.salvaged().contains(key.slot()));
     rows.clear();
     store.forgetActors();
+    votes = verdict.kind() == DiskVerdict.Kind.FORMER_DISK ? votes : Optional.empty();
     Site.SLOTS.stream().filter(slot -> !verdict.salvaged().contains(slot)).forEach(store::losePromises);
     identity = Optional.of(new Identity(id, verdict.generation()));
     store.disks().write(store.disks().known().with(id, Disks.of(verdict.known().next(site.now().wallMillis()))));
