@@ -8,11 +8,13 @@ import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An ordered request has one deadline, of two timeouts. It ends after one only if its replicas are silent. */
+@Tag("system")
 class DeadlineTest {
   private static final int CLIENTS = 40;
 

@@ -15,10 +15,12 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What commands cost on three healthy nodes in three regions, whichever node is at which place. */
+@Tag("system")
 class DistanceTest {
   private static final List<String> READS = List.of("GET $s", "HGET $h f");
   private static final List<String> ORDERED_WRITES = List.of("HSET $h f v", "INCR $n", "EVAL transfer 2 $a $b 1");

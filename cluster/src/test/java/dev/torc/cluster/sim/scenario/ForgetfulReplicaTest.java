@@ -20,12 +20,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * One of three replicas loses writes exactly when they matter. Random faults rarely cause these sequences. Each one
  * runs with the correct code, which must pass, and without one safety mechanism, which must break an invariant.
  */
+@Tag("system")
 class ForgetfulReplicaTest {
   private static final int SEEDS = 10;
   private static final int KEEPS = 0;

@@ -24,9 +24,11 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that owns a slot no more still has an old value of a key, which was deleted meanwhile. */
+@Tag("system")
 class FormerOwnerTest {
   private static final int NODES = 4;
   /** The fourth node has no seat on the council. */

@@ -33,9 +33,11 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The source has several pages of members, so the copy takes many steps. Other clients use both keys meanwhile. */
+@Tag("system")
 class LargeCopyTest {
   private static final Key FROM = Key.of(Bytes.of("board:new"));
   private static final Key TO = Key.of(Bytes.of("board"));

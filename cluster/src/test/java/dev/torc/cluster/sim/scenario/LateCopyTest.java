@@ -25,12 +25,14 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A deletion is old enough, and all replicas hold it. But one of them received it only now, and an older write to it is
  * still on its way. So the waiting time must start when all replicas hold the deletion, not when it was made.
  */
+@Tag("system")
 class LateCopyTest {
   private static final Key KEY = Key.of(Bytes.of("key"));
   private static final int WROTE = 1;

@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two data centres with three replicas each. Even nodes are in one of them, and odd nodes in the other one. */
+@Tag("system")
 class LocalQuorumTest {
   private static final long ROUND_TRIP_MILLIS = 80;
   private static final int JOBS = 160;

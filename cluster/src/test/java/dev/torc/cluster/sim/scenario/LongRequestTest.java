@@ -28,6 +28,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Requests that work too much for the executor's own thread. Few elements keep the test quick, so a request with the
  * word {@code long} counts as such. A test holds or delays its rounds to make it last.
  */
+@Tag("system")
 class LongRequestTest {
   private static final long TIMEOUT_MILLIS = 2_000;
   private static final String LREM = "LREM {a}list 0 long";

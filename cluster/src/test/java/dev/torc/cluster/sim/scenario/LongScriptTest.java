@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A script that runs aside, and whose batch travels in pieces. It counts in one key, and fills a list. */
+@Tag("system")
 class LongScriptTest {
   private static final String SCRIPT = "EVAL backlog 1 runs list";
 

@@ -20,9 +20,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rules of the near path. Each has a schedule, which breaks a mutant without the rule. */
+@Tag("system")
 class NearScheduleTest {
   private static final int EXECUTOR = 0;
   private static final int NEAR = 1;

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Snapshots return, and nodes start without their volumes. Each rule has a mutant that one of the first seeds shows.
  */
+@Tag("system")
 class OutdatedDisksTest {
   private static final int MUTANT_SEEDS = 10;
 

@@ -19,11 +19,13 @@ import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A slow replica is not down. A process that is paused for two seconds keeps its connections. No request depends on it.
  */
+@Tag("system")
 class PausedReplicaTest {
   private static final int PAUSED = 1;
   private static final long PAUSED_AT = 3_000;

@@ -12,12 +12,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All nodes are healthy, and the network has firewalls, long ways or thin links. */
+@Tag("system")
 class RealNetworkTest {
   private static final long RECONNECTED_MILLIS = 5_000;
   private static final long LONGEST_WAIT_MILLIS = 500;

@@ -10,9 +10,11 @@ import dev.torc.cluster.wire.PeerCodec;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** One replica is dead, and the other two hold different elements of a large set. */
+@Tag("system")
 class StaleCopyTest {
 
   private static final int ELEMENTS = 9_000;
