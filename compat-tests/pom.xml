@@ -140,6 +140,7 @@
             </goals>
             <configuration>
               <forkCount>2</forkCount>
+              <runOrder>reversealphabetical</runOrder>
               <groups>quiet</groups>
             </configuration>
           </execution>

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,10 +29,10 @@ class GuaranteesTest {
   private static final Pattern LEFT_OUT = Pattern
       .compile("@Tag\\((?!\"(system|quiet|alone)\"\\))|@Disabled|@Enabled");
 
-  /** The upgrade with its way back, a restore, users and TLS. */
+  /** The upgrade with its way back, a restore, users, TLS, and the mutants of the engine. */
   private static final List<String> ALSO = List.of("RollingUpgradeTest", "MixedFormatsTest", "FormatFourDataTest",
       "BackupTest#itFoundsAClusterOfAnySize", "UsersTest", "EncryptionTest#theClientsOfJavaUseTlsOnEveryNode",
-      "EncryptionTest#aNodeWithoutACertificateOfTheClusterCannotJoin");
+      "EncryptionTest#aNodeWithoutACertificateOfTheClusterCannotJoin", "DiskMutantTest");
 
   @Test
   void everyGuaranteeNamesItsTest() {

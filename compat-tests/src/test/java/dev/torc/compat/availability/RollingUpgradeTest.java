@@ -151,7 +151,7 @@ class RollingUpgradeTest {
       for (; !isOver.get(); pushes++) {
         assertThat(socket.call("EVAL", "return redis.call('RPUSH', KEYS[1], 'item')", "1", "pushed"))
             .isInstanceOf(Long.class);
-        Eventually.pass(Duration.ofMillis(TestSize.of(20, 0)));
+        Eventually.pass(Duration.ofMillis(TestSize.of(50, 0)));
       }
     }
     return pushes;

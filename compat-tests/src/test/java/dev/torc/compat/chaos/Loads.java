@@ -1,5 +1,6 @@
 package dev.torc.compat.chaos;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.history.History;
 import dev.torc.compat.history.LevelGuarantee;
 import dev.torc.compat.history.Outcomes;
@@ -32,7 +33,8 @@ final class Loads implements AutoCloseable {
   private static final int CLIENTS_OF_A_BUSINESS = 3;
   private static final int CALLS_PER_KEY = 80;
   private static final int KEYS_AT_A_TIME = 4;
-  private static final long PAUSE_NANOS = 8_000_000;
+  /** The short size leaves processor time to the starts and moves for which it waits. */
+  private static final long PAUSE_NANOS = TestSize.of(50_000_000, 8_000_000);
   private static final int TIMEOUT_MILLIS = 3_000;
   private static final List<LevelGuarantee> WRITE_LEVELS = List.of(LevelGuarantee.QUORUM, LevelGuarantee.QUORUM,
       LevelGuarantee.QUORUM, LevelGuarantee.ONE, LevelGuarantee.ANY, LevelGuarantee.ALL, LevelGuarantee.SLOPPY,

@@ -11,6 +11,8 @@ public final class Eventually {
    * The pause between two checks is this many times as long as a check. So the checks do not delay what they wait for.
    */
   private static final int PATIENCE = 4;
+  /** The pause also grows with the wait, so a long wait needs few checks. */
+  private static final int WAIT_PER_PAUSE = 30;
 
   /** A condition whose check may fail, for example while a node does not answer yet. */
   public interface Condition {
@@ -23,7 +25,8 @@ public final class Eventually {
    * @throws AssertionError if the condition does not hold within the limit; the cause is the last failure of the check
    */
   public static void that(String what, Duration limit, Condition condition) {
-    long deadline = System.nanoTime() + limit.toNanos();
+    long begin = System.nanoTime();
+    long deadline = begin + limit.toNanos();
     Exception last = null;
     do {
       long asked = System.nanoTime();
@@ -35,7 +38,8 @@ public final class Eventually {
       } catch (Exception notYet) {
         last = notYet;
       }
-      LockSupport.parkNanos(Math.clamp(PATIENCE * (System.nanoTime() - asked), PAUSE_NANOS, LONGEST_PAUSE_NANOS));
+      long pauseNanos = Math.max(PATIENCE * (System.nanoTime() - asked), (asked - begin) / WAIT_PER_PAUSE);
+      LockSupport.parkNanos(Math.clamp(pauseNanos, PAUSE_NANOS, LONGEST_PAUSE_NANOS));
     } while (System.nanoTime() < deadline);
     throw new AssertionError("not within " + limit.toMillis() + " ms: " + what, last);
   }

@@ -1,5 +1,6 @@
 package dev.torc.compat.process;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -91,9 +92,10 @@ public final class NetworkedCluster implements AutoCloseable {
     }
     var prefix = new ArrayList<>(network.on(node));
     prefix.addAll(with.wrapper());
-    // These nodes run with the Java options of users.
+    // In the full size, these nodes run with the Java options of users.
+    var options = TestSize.of(Torc.environment().get("TORC_JAVA_OPTS"), Torc.cores());
     var environment = new HashMap<>(with.environment());
-    environment.merge("TORC_JAVA_OPTS", Torc.cores(), String::concat);
+    environment.merge("TORC_JAVA_OPTS", options, (own, common) -> own + " " + common);
     return Torc.start(prefix, environment, data.resolve(name + ".log"), line.toArray(String[]::new));
   }
 
