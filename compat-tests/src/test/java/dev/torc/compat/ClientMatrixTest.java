@@ -139,7 +139,7 @@ class ClientMatrixTest {
   /** All clients write their own values to the same keys, so that later scans have few keys to read. */
   @Test
   void aLongPipelineIsAnsweredInOrder() {
-    var keys = IntStream.range(0, TestSize.of(1_000, 5_000)).mapToObj(i -> bytes("pipelined:" + i)).toList();
+    var keys = IntStream.range(0, TestSize.of(500, 5_000)).mapToObj(i -> bytes("pipelined:" + i)).toList();
     var values = IntStream.range(0, keys.size()).mapToObj(i -> bytes(kind + ":" + i)).toList();
     List<byte[]> found = client.pipeline(keys, values);
     assertThat(found).usingElementComparator(Arrays::compare).containsExactlyElementsOf(values);

@@ -20,10 +20,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class PolicyGossipTest {
   private static final Bytes CART = Bytes.of("cart:");
@@ -59,8 +60,12 @@ class PolicyGossipTest {
     }
   }
 
+  static IntStream sizes() {
+    return TestSize.of(IntStream.of(3, 30), IntStream.of(3, 30, 100));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {3, 30, 100})
+  @MethodSource("sizes")
   @Tag("system")
   void aChangeReachesAllInRoundsThatGrowAsTheLogarithmThoughAFifthIsLost(int nodes) {
     var net = GossipNet.formed(nodes, nodes, 60_000);

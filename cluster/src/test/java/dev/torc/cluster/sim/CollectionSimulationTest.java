@@ -61,7 +61,7 @@ class CollectionSimulationTest {
       assertThat(broken).isEmpty();
       return;
     }
-    Seeds.of(TestSize.of(5, 10), isFit)
+    Seeds.of(TestSize.of(3, 10), isFit)
         .forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
   }
 }

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Seeds;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ class RequirementSimulationTest {
     var failed = new ArrayList<Long>();
     long sent = 0;
     long compared = 0;
-    for (long seed : Seeds.of(100).toArray()) {
+    for (long seed : Seeds.of(TestSize.of(50, 100)).toArray()) {
       var result = RequirementSimulation.run(seed, Mutant.NONE, false);
       result.broken()
           .forEach((invariant, first) -> System.out.println("Seed " + seed + ": " + invariant + " " + first));

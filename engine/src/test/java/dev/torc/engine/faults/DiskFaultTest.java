@@ -33,7 +33,7 @@ class DiskFaultTest extends DiskFaultsLauncher {
     try {
       // One process keeps only one core busy.
       for (int replicas : List.of(1, 3)) {
-        processes.add(start(CLASS_PATH, TestSize.of(2, Integer.MAX_VALUE), Long.getLong("disk.seed", 1),
+        processes.add(start(CLASS_PATH, TestSize.of(1, Integer.MAX_VALUE), Long.getLong("disk.seed", 1),
             System.getProperty("disk.groups", "."), replicas));
       }
       var groups = new ArrayList<Matcher>();

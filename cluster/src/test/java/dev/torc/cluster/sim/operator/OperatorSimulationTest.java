@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.operator.Operator.Mistake;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class OperatorSimulationTest {
   void noMistakeOfAnOperatorLosesAWrite() {
     var failures = new ArrayList<String>();
     var counts = new TreeMap<String, Integer>();
-    var seeds = Seeds.of(42).toArray();
+    var seeds = Seeds.of(TestSize.of(21, 42)).toArray();
     for (long seed : seeds) {
       var operator = new Operator(seed, StartMutant.NONE);
       run(seed, operator, mistakes(seed)).ifPresent(failure -> failures.add(failure.text));

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
@@ -15,10 +16,11 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** All nodes read one key with a bound on its age. The oracle checks the age of each answer. */
 @Tag("system")
@@ -32,8 +34,12 @@ class HotKeyTest {
   private final Schedule test = new Schedule();
   private int steps;
 
+  static IntStream sizes() {
+    return IntStream.of(5, TestSize.of(20, 100));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {5, 100})
+  @MethodSource("sizes")
   void theReplicasPerformAFewStepsForEachNodeAndBound(int nodes) {
     test.begin(nodes, false, KEY);
     assertThat(test.set(0, KEY, "1").outcome()).isInstanceOf(Outcome.Written.class);
