@@ -146,6 +146,7 @@ class ClientMatrixTest {
   }
 
   @Test
+  @Tag("long")
   void aValueOfTenMegabytesFitsAndALargerOneIsRefused() {
     byte[] value = new byte[MOST_BYTES];
     new Random(7).nextBytes(value);

@@ -36,6 +36,9 @@ import org.junit.jupiter.api.Timeout;
 class QueuesTest {
   private static final Map<Package, JsonObject> RESULTS = new EnumMap<>(Package.class);
 
+  /** The tests of the other packages have the tag {@code long}. */
+  private static final String PACKAGES = System.getProperty("queues.only",
+      System.getProperty("tests.excluded", "").contains("long") ? "BULLMQ|SIDEKIQ" : ".*");
   private static final int JOBS = TestSize.of(1_000, 10_000);
   /** RQ sends its commands one after the other, so 10,000 jobs take minutes. {@code -Dqueues.rq=10000} runs those. */
   private static final int RQ_JOBS = Integer.getInteger("queues.rq", TestSize.of(500, 1_000));
@@ -101,7 +104,7 @@ class QueuesTest {
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void runAll() throws Exception {
     var installed = List.of(Package.values()).stream()
-        .filter(it -> it.name().matches(System.getProperty("queues.only", ".*"))).filter(Package::isInstalled).toList();
+        .filter(it -> it.name().matches(PACKAGES)).filter(Package::isInstalled).toList();
     RESULTS.putAll(JobRun.run(Package.class, "queues", installed, Package::start, cluster -> {}));
   }
 
@@ -112,6 +115,7 @@ class QueuesTest {
 
   /** Its clients also use the node that dies, and repeat their commands. So a job may run twice. */
   @Test
+  @Tag("long")
   void bullFinishesEachJob() {
     assertThat(result(Package.BULL)).isEqualTo(new JsonObject().put("jobs", JOBS).put("results", 30));
   }
@@ -124,6 +128,7 @@ class QueuesTest {
   }
 
   @Test
+  @Tag("long")
   void rqRunsEachJobOnceAndKeepsResults() {
     assertThat(result(Package.RQ))
         .isEqualTo(new JsonObject().put("jobs", RQ_JOBS).put("runs", RQ_JOBS).put("results",
@@ -131,12 +136,14 @@ class QueuesTest {
   }
 
   @Test
+  @Tag("long")
   void springsListenersGetEachEntryOnceAndAcknowledgeIt() {
     assertThat(result(Package.SPRING))
         .isEqualTo(new JsonObject().put("jobs", JOBS).put("runs", JOBS).put("pending", 0));
   }
 
   @Test
+  @Tag("long")
   void celeryRunsEachJobOnceAndKeepsResults() {
     assertThat(result(Package.CELERY)).isEqualTo(new JsonObject("""
         {"squares": [0, 1, 4, 9, 16, 25, 36, 49, 64, 81], "total": 285, "retries": 1,
@@ -144,6 +151,7 @@ class QueuesTest {
   }
 
   @Test
+  @Tag("long")
   void eachMessageOfChannelsReachesTheRoomAndEachJobOneWorker() {
     var half = new JsonObject("{\"complete\": 5, \"jobs\": [0, 1, 2, 3, 4, 5, 6, 7, 8, 9], \"left\": \"alone\"}");
     assertThat(result(Package.CHANNELS)).isEqualTo(new JsonObject().put("first", half).put("second", half));
@@ -157,6 +165,7 @@ class QueuesTest {
 
   /** Among its jobs are 200 delayed ones that are due at once, and one of 70 KB. */
   @Test
+  @Tag("long")
   void laravelRunsEachJobOnceAndRepeatsTheFailedOnes() {
     assertThat(result(Package.LARAVEL))
         .isEqualTo(new JsonObject().put("jobs", JOBS).put("repeated", JsonArray.of(1, JOBS / 5 + 1)));

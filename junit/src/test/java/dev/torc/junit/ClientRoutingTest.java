@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Where requests go, in a cluster in which each key has one replica. */
 @Timeout(300)
-@Tag("system")
+@Tag("long")
 class ClientRoutingTest {
   @RegisterExtension
   final TorcCluster cluster = TorcCluster.of(2).withClientOptions(Waiting.PATIENT)

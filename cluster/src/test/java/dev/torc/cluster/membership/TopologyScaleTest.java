@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures how soon a thousand nodes agree on a topology and follow it, what it costs, and what a join moves. */
-@Tag("system")
+@Tag("long")
 class TopologyScaleTest {
   private static final int SIZE = 1_000;
   private static final int REPLICAS = 3;

@@ -176,6 +176,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void twoOfThreeCopiesAreEnoughAndOneIsNot() {
     assertThat(restore(Cluster.fresh("two"), 1, 7001, copies.subList(1, 3)).exit()).isZero();
     assertRefused(copies.subList(0, 1), "16384 of 16384 slots may lack acknowledged writes");
@@ -204,12 +205,14 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void copiesThatDoNotFitTogetherAreRefused() {
     assertRefused(List.of(copies.getFirst(), copies.getFirst()), "are copies of the same node");
     assertRefused(List.of(cluster.home(0)), cluster.home(0) + " is no complete copy that torc backup made");
   }
 
   @Test
+  @Tag("long")
   void aWrongTargetOrAddressIsRefused() throws IOException {
     var empty = Files.createDirectories(Cluster.fresh("no-backups").resolve("manifests")).getParent();
     assertThat(Torc.run("restore", "--to", cluster.data().toString(), "--nodes", "127.0.0.1:7001",
@@ -224,6 +227,7 @@ class BackupTest {
   }
 
   @Test
+  @Tag("long")
   void aBackupNeedsANewNameAndTheFileSystemOfTheData() {
     var port = Integer.toString(cluster.port(0));
     var again = Torc.run("backup", NAME, "--port", port);

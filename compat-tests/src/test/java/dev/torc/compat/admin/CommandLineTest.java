@@ -104,6 +104,7 @@ class CommandLineTest {
       "server --set engine.fsync=never|engine.fsync|never|everysec",
       "server --seeds nowhere|seeds|nowhere|host:port", "up --set bind=192.0.2.1|bind|192.0.2.1|127.0.0.1",
       "server --set clint.port=1|clint.port|is not a key|client.port"})
+  @Tag("long")
   void aWrongValueIsOneLineWithKeyValueAndWhatIsAllowed(String line, String key, String value, String allowed) {
     var words = (line + (line.startsWith("status") ? "" : " --data " + Cluster.fresh("wrong"))).split(" ");
     assertRefused(Torc.run(words), key, value, allowed);
@@ -121,6 +122,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("long")
   void aPortInUseIsOneLineAndNothingIsStarted() throws IOException {
     int port = Ports.base(3);
     try (var taken = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
@@ -172,6 +174,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("long")
   void upInTheForegroundStopsWhatItStartedAndNothingElse() throws IOException {
     var data = Cluster.fresh("follow");
     var output = data.resolveSibling(data.getFileName() + ".txt");
@@ -198,6 +201,7 @@ class CommandLineTest {
 
   /** The java commands of macOS, asdf and jenv only start the real one. */
   @Test
+  @Tag("long")
   void aJavaThatIsAScriptElsewhereWillDo() throws IOException {
     var java = Files.writeString(Cluster.fresh("shim").resolve("java"),
         "#!/bin/sh\nexec " + Torc.environment().get("TORC_JAVA") + " \"$@\"\n");
@@ -211,6 +215,7 @@ class CommandLineTest {
 
   @ParameterizedTest
   @CsvSource({"deploy/torc,deploy/torc", "cd deploy; ./torc,./torc", "PATH=$PWD/deploy:$PATH; torc,torc"})
+  @Tag("long")
   void usageAndHintsNameTheProgramAsItWasCalled(String typed, String name) {
     var usage = inCheckout(typed + " up --help", Map.of()).out().replaceAll("\\s+", " ");
     assertThat(usage).startsWith("Usage: " + name + " up ").contains(name + " down stops them");
@@ -229,6 +234,7 @@ class CommandLineTest {
   }
 
   @Test
+  @Tag("long")
   void pathsMayHoldAnyLetterWithoutALocale() throws IOException {
     var home = Files.createDirectories(Cluster.fresh("locale").resolve("J\u00fcrgen"));
     var checkout = copyOfCheckout(home, true);

@@ -103,6 +103,7 @@ class EncryptionTest {
   }
 
   @Test
+  @Tag("long")
   void redisCliAndTheCommandsOfTheProgramUseTls() {
     Program.assumeInstalled("redis-cli", "redis-tools");
     var port = Integer.toString(tlsPort(0));

@@ -91,6 +91,7 @@ class HelmChartTest {
 
   /** The controller of a parallel StatefulSet deletes a pod for an update, whatever the state of lower pods. */
   @Test
+  @Tag("long")
   void aDeletedPodKeepsServingWhileItsStopWouldTakeTheMajority() {
     var chart = Manifests.of();
     assertThat((int) chart.at("StatefulSet torc/spec/template/spec/terminationGracePeriodSeconds"))

@@ -40,8 +40,8 @@ import org.junit.jupiter.api.TestMethodOrder;
  * A real Prometheus scrapes real nodes, with the rules and the queries of {@code deploy}. The rules lose their waiting
  * times, which are minutes. Each test leaves the cluster in a worse state for the next one.
  */
-@Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class PrometheusTest {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Path RULES = Path.of("../deploy/alerts.yml");

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that start while one of three nodes is dead: first at once, then when the node counts as down. */
-@Tag("system")
 @OnEightCores
+@Tag("long")
 class DeadNodeTest {
   private static final int KEYS = 60;
   private static final int DEAD = 0;

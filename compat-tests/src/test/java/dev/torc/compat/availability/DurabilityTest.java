@@ -115,6 +115,7 @@ class DurabilityTest {
   /** Other tests make the disk slow. A node then forwards its writes, also to the node that is about to hang. */
   @Test
   @Tag("alone")
+  @Tag("long")
   void aNodeThatHangsHoldsUpNoRequestOfTheOthers() {
     long hung = cluster.pid(2);
     var load = Load.on("hang", ports(0, 1));
@@ -136,6 +137,7 @@ class DurabilityTest {
 
   /** For some seconds gossip still has the node as up. Then only the first reads ask it, and wait for it. */
   @Test
+  @Tag("long")
   void aNodeThatHangsCostsReadsOnlyUntilThatIsNoticed() throws Exception {
     long hung = cluster.pid(2);
     cluster.awaitAllUp();

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node with a new disk copies its slots at a limited rate. It is killed meanwhile, and so is one of its sources. */
-@Tag("system")
 @OnEightCores
+@Tag("long")
 class InterruptedCopyTest {
   private static final int KEYS = 400;
   private static final String VALUE = "x".repeat(20_000);

@@ -26,9 +26,9 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Programs with one connection leave their own node when it fails: through Sentinel, or behind the documented HAProxy.
  */
-@Tag("system")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @OnEightCores
+@Tag("long")
 class OwnNodeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -67,7 +67,6 @@ class OwnNodeTest {
   }
 
   @Test
-  @Tag("long")
   void aMasterThatThawsRunsNothingForTheClientsThatHaveLeft() {
     cluster.up();
     int own = cluster.ports().indexOf(Integer.valueOf(master(0)));
@@ -102,7 +101,6 @@ class OwnNodeTest {
   }
 
   @Test
-  @Tag("long")
   void haproxyEndsTheConnectionsOfAFrozenNode() throws IOException {
     Program.assumeInstalled("haproxy", "haproxy");
     cluster.up();

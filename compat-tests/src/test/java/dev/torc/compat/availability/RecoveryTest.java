@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
  * A node returns after it was away, after its disk was lost, and after its disk was damaged. Every test leaves three
  * running nodes.
  */
-@Tag("system")
 @OnEightCores
+@Tag("long")
 class RecoveryTest {
   private static final int KEYS = TestSize.of(60, 300);
   /** So many long values make the file of the records the largest one. */
@@ -68,7 +68,6 @@ class RecoveryTest {
   }
 
   @Test
-  @Tag("long")
   void aNodeThatReturnsRunsTheScriptsThatWereLoadedWithoutIt() {
     cluster.kill(2);
     String sha;
@@ -112,7 +111,6 @@ class RecoveryTest {
    * refuse it.
    */
   @Test
-  @Tag("long")
   void aNodeThatLostItsDiskWhileAllWereDownTakesItsPlaceAgain() throws IOException {
     setAll("down", "new");
     String before = id(1);
@@ -127,7 +125,6 @@ class RecoveryTest {
   }
 
   @Test
-  @Tag("long")
   void aNodeWhoseFilesAreDamagedSaysSoAndIsWholeAgainByItself() throws IOException {
     bringToFiles("rot", 2);
     damage(largestFile(cluster.home(2).resolve("rocksdb")));
@@ -136,7 +133,6 @@ class RecoveryTest {
 
   /** Each read of that place is an I/O error, as for a disk that was removed. */
   @Test
-  @Tag("long")
   void aNodeWhoseDiskHasABadSectorIsWholeAgainByItself() throws IOException {
     NativeCode.assumePossible();
     bringToFiles("sector", 1);

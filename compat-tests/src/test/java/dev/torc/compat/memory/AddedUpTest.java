@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each command fits into the memory of a node, and together they do not. */
-@Tag("system")
 @Tag("alone")
 @Timeout(300)
+@Tag("long")
 class AddedUpTest {
   private static final String MEGABYTE = "x".repeat(1 << 20);
   private static SmallNodes nodes;

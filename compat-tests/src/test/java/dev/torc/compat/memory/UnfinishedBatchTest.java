@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The former release stores a vote that it cannot merge within its heap, and tries again at each start. */
-@Tag("system")
 @Tag("alone")
 @Timeout(600)
+@Tag("long")
 class UnfinishedBatchTest {
   private static final int ENTRIES = 96;
   private static final String BODY = "x".repeat(1 << 20);

@@ -82,6 +82,7 @@ class ProgramLimitsTest {
 
   /** Together, the scripts would run for minutes. They still begin for the time of one request. */
   @Test
+  @Tag("long")
   void theWorkOfAClientEndsAfterItHasLeft() {
     client.socket().send(RespSocket.command("EVAL", SLOW_PATTERN, "1", key).repeat(500));
     assertRefused(client.socket().read());

@@ -57,8 +57,8 @@ class RedisSuiteTest {
   }
 
   static Stream<String> units() {
-    return Stream.of("type/string", "type/incr", "type/hash", "type/set", "type/list-3", "type/stream-cgroups",
-        "hyperloglog", "geo", "scan", "multi", "scripting", "functions", "pubsub").filter(unit -> unit.matches(UNITS));
+    return Stream.of("type/string", "type/incr", "type/list-3", "type/stream-cgroups", "hyperloglog", "geo", "scan",
+        "multi", "scripting", "functions", "pubsub").filter(unit -> unit.matches(UNITS));
   }
 
   @ParameterizedTest
@@ -69,7 +69,8 @@ class RedisSuiteTest {
   }
 
   static Stream<String> largeUnits() {
-    return Stream.of("type/zset", "type/list", "type/stream").filter(unit -> unit.matches(UNITS));
+    return Stream.of("type/hash", "type/set", "type/zset", "type/list", "type/stream")
+        .filter(unit -> unit.matches(UNITS));
   }
 
   @ParameterizedTest

@@ -72,6 +72,7 @@ class StreamNodesTest {
 
   /** The entries of the copies were published, and those that are added to them are appended. */
   @Test
+  @Tag("long")
   void aLongStreamIsCopiedAndRestoredWithItsGroupAndEachIsTrimmed() {
     for (int i = 0; i < 12; i++) {
       client.pipeline(Collections.nCopies(1_000, List.of("XADD", key, "1-*", "f", "v")));

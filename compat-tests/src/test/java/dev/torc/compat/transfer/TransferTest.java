@@ -115,6 +115,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void aBackupIsExportedWhateverTheLimitOfItsKeys() {
     var key = "k".repeat(2_000);
     try (var wide = Cluster.start("transfer-wide", 1, "client.max-key=4096")) {
@@ -156,6 +157,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void aLargeKeyHasItsExpiryFromItsFirstPartOn() {
     var source = keep(RedisServer.start(OPEN));
     call(source.port(), "EVAL", "for i = 1, 60000 do redis.call('SADD', 'large', i) end return 0", "0");
@@ -169,6 +171,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void aStreamWithoutEntriesKeepsItsGroupsWhateverTheirSize() {
     var source = keep(RedisServer.start(OPEN));
     write(source, "XADD jobs 7-1 f v; XGROUP CREATE jobs g $ ENTRIESREAD 1; XDEL jobs 7-1");
@@ -283,6 +286,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void theBaseOfAnAppendOnlyDirectoryComesWithTheLaterWrites() {
     var source = appendOnly("yes");
     write(source, "SET other 1; SELECT 2; SET k 1; SELECT 1; SET k:gone 1; FLUSHDB; MSET k 1 other 2; SELECT 0; MULTI"
@@ -297,6 +301,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void withoutReplaceOnlyTheLibrariesOfTheImportChange() throws IOException {
     var source = appendOnly("yes");
     Stream.of("app", "own").forEach(name -> call(cluster.port(0), "FUNCTION", "LOAD", library(name, 1)));
@@ -366,6 +371,7 @@ class TransferTest {
 
   /** The manual lets applications start at the end, and that of format 4 at the line about all commands. */
   @Test
+  @Tag("long")
   void noExpiryIsHeldInAnExportOrWhenApplicationsMayStart() throws IOException {
     var source = keep(RedisServer.start(OPEN));
     var names = IntStream.range(0, 1_000).mapToObj(i -> "session:" + i).toList();

@@ -39,8 +39,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>
  * Odd seeds have a prefix with one replica. {@code -Dways=EXPORT,RESTORE} and {@code -Dways.seed=7} choose a run.
  */
-@Tag("system")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("long")
 class WaysInAndOutTest {
   private static final int COMMANDS = TestSize.of(600, 1_500);
 
@@ -94,7 +94,6 @@ class WaysInAndOutTest {
 
   @ParameterizedTest
   @ValueSource(strings = {FormerRelease.FORMAT_4, FormerRelease.FORMAT_3})
-  @Tag("long")
   void aBackupOfAFormerReleaseIsRestoredAndImported(String release) {
     isFormer = true;
     begin(2 * Long.getLong("ways.seed", 1), FormerRelease.of(release)::start);

@@ -21,6 +21,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
@@ -30,6 +31,7 @@ import org.rocksdb.RocksDBException;
  * small ones that have seen many removals. It runs at a replica, at an executor that is none, and in the loop of a
  * script. The test counts work and no time. The first run of a form does not count, because it may read an index.
  */
+@Tag("long")
 class GrowthTest {
   private static final int SMALL = TestSize.of(600, 2_400);
   private static final int TIMES = 8;

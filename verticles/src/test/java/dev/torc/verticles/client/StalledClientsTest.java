@@ -81,6 +81,7 @@ class StalledClientsTest {
   }
 
   @Test
+  @Tag("long")
   void aLongPipelineThatIsReadOnlyAfterItWasSentIsAnswered() {
     try (var node = start(Map.of()); var client = node.connect()) {
       client.sendRaw(("ECHO " + KIB + "\r\n").repeat(PIPELINE));
