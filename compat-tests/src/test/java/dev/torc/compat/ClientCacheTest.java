@@ -33,8 +33,8 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.csc.CacheConfig;
 
 /** The caches of real clients at one node follow the writes through another. */
-@Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class ClientCacheTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final List<Object> EVERYTHING = Arrays.asList("invalidate", null);

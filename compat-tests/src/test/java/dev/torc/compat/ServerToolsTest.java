@@ -97,6 +97,7 @@ class ServerToolsTest {
   }
 
   @Test
+  @Tag("long")
   void shutdownEndsTheProcessAndKeepsTheData() {
     try (var alone = Cluster.start("shutdown", 1, "request.timeout=10s")) {
       long pid = alone.pid(0);

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * Programs that people use with Redis, from their packages. Each does its usual job on three nodes, and again when one
  * has been killed. They share the nodes, and run at the same time.
  */
-@Tag("system")
+@Tag("long")
 class UsualJobsTest {
   private static final int TURNS = 50;
   private static final int LIMIT = 20;

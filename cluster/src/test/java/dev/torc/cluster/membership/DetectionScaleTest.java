@@ -100,6 +100,7 @@ class DetectionScaleTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
+  @Tag("long")
   void afterAMinuteOfHalfLossAllNodesAreUpAgainAndTrafficIsNormal(int size) {
     assertRecovered(size);
   }

@@ -52,6 +52,7 @@ class ManyCoresSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void nothingThatWasPromisedOfStringsIsBroken() {
     check((seed, cores) -> Simulation.run(seed, cores, false, seed % 4 == 0).broken());
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * The simulation of strings on six to nine nodes, where not every node may hold a hint of every slot. Each run is long
  * enough that deletions are removed. {@code -Dsim.seeds=N} runs N seeds.
  */
-@Tag("system")
+@Tag("long")
 class ManyNodesSimulationTest {
   private static final long ACTIVE_MILLIS = 40_000;
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node with many cores and little memory. */
-@Tag("system")
+@Tag("long")
 class ManyCoresTest {
 
   private static final int CORES = 16;

@@ -137,6 +137,7 @@ class PackagesTest {
    * Installs the package on a copy of this system, and starts the node with the user and the command of the service.
    */
   @Test
+  @Tag("long")
   void theDebianPackageRunsItsServiceAndKeepsTheDataWhenItIsRemoved() throws IOException {
     assumeRoot();
     Program.assumeInstalled("redis-cli", "redis-tools");

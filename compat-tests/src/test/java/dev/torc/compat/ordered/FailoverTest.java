@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.client.Codec;
 import dev.torc.client.TorcOptions;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.OnEightCores;
@@ -40,8 +41,9 @@ class FailoverTest {
   private static final long MOST_WAIT_MILLIS = 500;
   private static final int CLIENTS = 6;
   private static final int KEYS = 24;
-  /** The number of commands before the fault, during it, and after it. */
+  /** The number of commands before the fault, and during it. */
   private static final int COMMANDS = 2_000;
+  private static final int COMMANDS_AFTERWARDS = TestSize.of(700, COMMANDS);
   /** The list shows each execution, also one whose reply was not used. */
   private static final String SCRIPT = "redis.call('rpush', KEYS[2], ARGV[1]) return redis.call('incr', KEYS[1])";
   private static Cluster cluster;
@@ -138,13 +140,13 @@ class FailoverTest {
         Thread::startVirtualThread);
     long waitedMillis;
     try {
-      awaitCommands(clients);
+      awaitCommands(COMMANDS, clients);
       longestMillis.reset();
       fault.run();
-      awaitCommands(clients);
+      awaitCommands(COMMANDS, clients);
       waitedMillis = longestMillis.get();
       end.run();
-      awaitCommands(clients);
+      awaitCommands(COMMANDS_AFTERWARDS, clients);
     } finally {
       isStopped = true;
     }
@@ -157,8 +159,8 @@ class FailoverTest {
     return cluster.ports().stream().filter(port -> port != cluster.port(victim)).toList();
   }
 
-  private void awaitCommands(CompletableFuture<?> clients) {
-    int target = sent.get() + COMMANDS;
+  private void awaitCommands(int count, CompletableFuture<?> clients) {
+    int target = sent.get() + count;
     Eventually.that("the commands go on", Duration.ofSeconds(60), () -> sent.get() >= target || clients.isDone());
   }
 

@@ -3,10 +3,8 @@ package dev.torc.compat.ordered;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.torc.cluster.environment.Requirement;
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Program;
 import java.io.IOException;
@@ -15,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -36,11 +33,7 @@ class RedisSuiteTest {
   private static final String MOVED_ELEMENTS = "ZSET skiplist order consistency when elements are moved";
   private static final String UNITS = System.getProperty("redis.units", ".*");
   private static final Duration SLOW_LIMIT = Duration.ofMinutes(25);
-  /** In the short size, three nodes serve these files, and one node the others, which send many more commands. */
-  private static final List<String> ALWAYS_ON_THREE = List.of("type/incr", "type/stream-cgroups", "multi", "scripting",
-      "pubsub");
   private static Cluster cluster;
-  private static Cluster alone;
 
   @BeforeAll
   static void start() {
@@ -48,29 +41,30 @@ class RedisSuiteTest {
     Requirement.check(Files.exists(SUITE.resolve("source/tests/test_helper.tcl")),
         "no tests of Redis; fetch them (Debian: compat-tests/redis-suite/fetch)");
     cluster = Cluster.start("redis-suite", 3, "request.timeout=20s");
-    alone = Cluster.start("redis-suite-alone", 1, "request.timeout=20s");
   }
 
   @AfterAll
   static void stop() {
-    assertAll(Stream.of(cluster, alone).filter(Objects::nonNull).map(started -> started::close));
+    if (cluster != null) {
+      cluster.close();
+    }
   }
 
   static Stream<String> units() {
-    return Stream.of("type/string", "type/incr", "type/list-3", "type/stream-cgroups", "hyperloglog", "geo", "scan",
-        "multi", "scripting", "functions", "pubsub").filter(unit -> unit.matches(UNITS));
+    return Stream.of("type/incr", "type/stream-cgroups", "multi", "scripting", "pubsub")
+        .filter(unit -> unit.matches(UNITS));
   }
 
   @ParameterizedTest
   @MethodSource("units")
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theTestsOfRedisPass(String unit) throws IOException {
-    pass(unit, TestSize.IS_FULL || ALWAYS_ON_THREE.contains(unit) ? cluster : alone);
+    pass(unit, cluster);
   }
 
   static Stream<String> largeUnits() {
-    return Stream.of("type/hash", "type/set", "type/zset", "type/list", "type/stream")
-        .filter(unit -> unit.matches(UNITS));
+    return Stream.of("type/string", "type/hash", "type/set", "type/zset", "type/list", "type/list-3", "type/stream",
+        "hyperloglog", "geo", "scan", "functions").filter(unit -> unit.matches(UNITS));
   }
 
   @ParameterizedTest
@@ -78,7 +72,7 @@ class RedisSuiteTest {
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   @Tag("long")
   void theTestsOfLargeFilesPass(String unit) throws IOException {
-    pass(unit, TestSize.IS_FULL ? cluster : alone, "--skiptest", MOVED_ELEMENTS);
+    pass(unit, cluster, "--skiptest", MOVED_ELEMENTS);
   }
 
   /** The files with tests that send thousands of commands one by one. */

@@ -103,7 +103,7 @@ class StreamDiskTest {
   /** Hints and repair bring a replica the records of a key and of its elements in any order. */
   @ParameterizedTest
   @ValueSource(ints = {4, 20, 100})
-  @Tag("system")
+  @Tag("long")
   void theSummaryIsRightWhateverTheOrderOfTheWrites(int names) {
     var random = new Random(names);
     var commands = new RandomCommands(random, "x", names);

@@ -55,6 +55,7 @@ class StalledClientsTest {
   /** Of many such clients, most hold no memory while they wait, because the system has taken their earlier replies. */
   @ParameterizedTest
   @ValueSource(ints = {12, 40})
+  @Tag("long")
   void clientsThatReadNothingDoNotStopTheReadsOfOthers(int count) {
     // After half of this time, the node closes the stopped clients. After three quarters, it would refuse the reads.
     var keys = Map.of("client.unread-timeout", "0", "request.timeout", "10 s");

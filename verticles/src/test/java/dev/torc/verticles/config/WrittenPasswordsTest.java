@@ -35,7 +35,7 @@ class WrittenPasswordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Tr0ub%sdor", "%sTr0ubdor", "Tr0ubdor%s", "Tr0ub%1$sdor%1$s3", "Tr0ub%1$s%1$sdor"})
-  @Tag("system")
+  @Tag("long")
   void eachCharacterWithoutQuotationMarksIsReadAsItIsOrRefusedWithoutThePassword(String form) throws IOException {
     for (char character = '!'; character <= '~'; character++) {
       var password = form.formatted(character);

@@ -32,6 +32,7 @@ class OperatorViewTest {
 
   /** With this threshold, the detector needs about 6 s. It needs as long after uneven heartbeats. */
   @Test
+  @Tag("long")
   void aNodeCanBeRemovedJustAfterItsStopAndIsNotTakenForOneOfAnotherCluster() throws Exception {
     try (var nodes = new Nodes(directory)) {
       var names = List.of("a", "b", "c", "d");
