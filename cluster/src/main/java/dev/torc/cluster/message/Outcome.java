@@ -52,8 +52,9 @@ public sealed interface Outcome {
    *
    * @param before the key's record with these elements, as it was read before
    * @param written empty if there was nothing to write, because no element to delete existed
+   * @param ids of the written elements, ascending
    */
-  record Replaced(StoredRecord before, Optional<Written> written) implements Outcome {}
+  record Replaced(StoredRecord before, Optional<Written> written, List<Bytes> ids) implements Outcome {}
 
   /**
    * The result of an increment of a counter that merges.

@@ -19,7 +19,6 @@ import dev.torc.protocol.command.option.Level;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** The request of a client to its coordinator. */
 public sealed interface Request {
@@ -372,11 +371,14 @@ public sealed interface Request {
      *
      * @param version each replica that holds the write covers it
      * @param replicas N of the key; 0: the ring's
-     * @param formerHolders how many replicas have held the write; empty if it is too young to be reaped
+     * @param holders how many replicas have held the write
+     * @param isOld whether it may be reaped
+     * @param elements the ids of the elements that it has written; absent if they are not known
      */
-    public record Acknowledged(Key key, VersionVector version, int replicas, OptionalInt formerHolders) {
+    public record Acknowledged(Key key, VersionVector version, int replicas, int holders, boolean isOld,
+        Optional<List<Bytes>> elements) {
       public Acknowledged(Key key, VersionVector version, int replicas) {
-        this(key, version, replicas, OptionalInt.empty());
+        this(key, version, replicas, 0, false, Optional.of(List.of()));
       }
     }
   }

@@ -14,7 +14,6 @@ import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -101,10 +100,17 @@ public final class WaitCommands {
       int size = Math.clamp(SHARED_WRITES / openParts, 1, InParts.MAX_WRITES);
       var part = question.writes().subList(Math.max(0, left - size), left);
       long minMillis = part.size() == question.writes().size() ? 1 : COUNT_MILLIS;
-      var asked = part.stream().map(it -> new Request.Confirm.Acknowledged(it.key(), VersionVector.of(it.dot()),
-          requests.requirements().replicas(it.key()), isOld(it) ? OptionalInt.of(it.holders()) : OptionalInt.empty()));
+      var asked = part.stream().map(this::acknowledged);
       shell.request(new Request.Confirm(asked.toList(), wanted.others(), wanted.self(), onDisk,
           Math.clamp(endsAtMillis - steadyMillis(), minMillis, AT_ONCE_MILLIS)), outcome -> onOutcome(part, outcome));
+    }
+
+    /** Some elements of an old write may be reaped while a replica lacks the others. So their ids prove nothing. */
+    private Request.Confirm.Acknowledged acknowledged(Write write) {
+      boolean isOld = isOld(write);
+      return new Request.Confirm.Acknowledged(write.key(), VersionVector.of(write.dot()),
+          requests.requirements().replicas(write.key()), write.holders(), isOld,
+          write.subject().elements().filter(ids -> ids.isEmpty() || !isOld));
     }
 
     private boolean isOld(Write write) {
@@ -143,7 +149,7 @@ public final class WaitCommands {
 
     private void answer(Figure answer) {
       writes.onAnswer(question, answer, onDisk);
-      gone.forEach(it -> writes.remove(it.key()));
+      gone.forEach(it -> writes.remove(it.subject()));
       reply.accept(answer);
     }
   }

@@ -3,10 +3,12 @@ package dev.torc.cluster.session;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.version.Dot;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The last writes of a connection, for WAIT. The connection asks the replicas for these writes by their dots. A write
@@ -25,12 +27,14 @@ public final class RecentWrites {
   private static final int MAX_CONFIRMED = 1_024;
   /** The objects of a kept write, apart from the name of its key. */
   private static final long WRITE_BYTES = 160;
+  /** The same for the id of an element. */
+  private static final long ID_BYTES = 64;
   private static final int NONE_YET = Integer.MAX_VALUE;
 
   private final WeakWrites weak = new WeakWrites();
   /** The writes since the last WAIT, the eldest first. */
   private ArrayDeque<Write> unconfirmed = new ArrayDeque<>(0);
-  private LinkedHashMap<Key, Write> confirmed = new LinkedHashMap<>();
+  private LinkedHashMap<Subject, Write> confirmed = new LinkedHashMap<>();
   private long bytes;
   private int limit = MAX_WRITES;
   /** The lowest number of acknowledgements of the writes that were dropped since the last WAIT. */
@@ -54,10 +58,48 @@ public final class RecentWrites {
   }
 
   /**
+   * What a write has changed. Only a later write of the same subject stands for an earlier one.
+   *
+   * @param elements their ids; absent if it may have changed any element of the key
+   */
+  public record Subject(Key key, Optional<List<Bytes>> elements) {
+    private static final Optional<List<Bytes>> NO_ELEMENTS = Optional.of(List.of());
+
+    /** Only the record of the key. */
+    public static Subject of(Key key) {
+      return new Subject(key, NO_ELEMENTS);
+    }
+
+    public static Subject whole(Key key) {
+      return new Subject(key, Optional.empty());
+    }
+
+    private long bytes() {
+      long bytes = bytesOf(key);
+      var ids = elements.orElse(List.of());
+      for (int i = 0; i < ids.size(); i++) {
+        bytes += ID_BYTES + ids.get(i).size();
+      }
+      return bytes;
+    }
+  }
+
+  /**
    * @param acknowledged how many replicas have acknowledged it
    * @param holders the most replicas that were known to hold it
    */
-  public record Write(Key key, Dot dot, int acknowledged, int holders) {}
+  public record Write(Subject subject, Dot dot, int acknowledged, int holders) {
+    public Key key() {
+      return subject.key;
+    }
+
+    /** The write that stands for both. If they may differ in their elements, the lower numbers count. */
+    private Write then(Write later) {
+      return subject.elements.isPresent() || holders >= later.holders
+          ? later
+          : new Write(subject, later.dot, Math.min(holders, later.acknowledged), holders);
+    }
+  }
 
   /**
    * The writes that WAIT asks the replicas for, the eldest first.
@@ -71,13 +113,20 @@ public final class RecentWrites {
     return weak;
   }
 
-  /** @param replicas how many replicas had acknowledged it */
+  /** A write without elements. */
   public void wrote(Key key, Dot dot, int replicas) {
-    if (!unconfirmed.isEmpty() && unconfirmed.getLast().key.equals(key)) {
-      bytes -= bytesOf(unconfirmed.removeLast().key);
+    wrote(Subject.of(key), dot, replicas);
+  }
+
+  /** @param replicas how many replicas had acknowledged it */
+  public void wrote(Subject subject, Dot dot, int replicas) {
+    var write = new Write(subject, dot, replicas, replicas);
+    if (!unconfirmed.isEmpty() && unconfirmed.getLast().subject.equals(subject)) {
+      write = unconfirmed.removeLast().then(write);
+    } else {
+      bytes += subject.bytes();
     }
-    unconfirmed.add(new Write(key, dot, replicas, replicas));
-    bytes += bytesOf(key);
+    unconfirmed.add(write);
     if (unconfirmed.size() > limit) {
       keepLast(FEW_WRITES);
     }
@@ -87,7 +136,7 @@ public final class RecentWrites {
   public void wrote(Outcome.Executed executed) {
     for (var version : executed.versions()) {
       if (version.isWritten() && version.version().size() > 0) {
-        wrote(version.key(), version.version().greatest(), executed.replicas());
+        wrote(Subject.whole(version.key()), version.version().greatest(), executed.replicas());
       }
     }
     if (!executed.isWhole()) {
@@ -104,8 +153,8 @@ public final class RecentWrites {
   public Question ask(int others, boolean self, boolean onDisk, boolean isSafe) {
     var known = onDisk ? synced : held;
     boolean isKnown = known.isEnough(others, self);
-    var writes = isKnown ? new LinkedHashMap<Key, Write>() : new LinkedHashMap<>(confirmed);
-    latest().forEach(writes::putLast);
+    var writes = isKnown ? new LinkedHashMap<Subject, Write>() : new LinkedHashMap<>(confirmed);
+    latest().forEach((subject, write) -> writes.putLast(subject, confirmed.getOrDefault(subject, write).then(write)));
     boolean counts = !onDisk || isSafe;
     return new Question(List.copyOf(writes.values()),
         proven(writes.values().stream().mapToInt(Write::acknowledged).min().orElse(NONE_YET), counts),
@@ -125,8 +174,8 @@ public final class RecentWrites {
     int holders = figure.others + (figure.self ? 1 : 0);
     keepLast(0);
     for (var it : question.writes) {
-      var write = new Write(it.key, it.dot, it.acknowledged, Math.max(it.holders, holders));
-      bytes += confirmed.putLast(it.key, write) == null ? bytesOf(it.key) : 0;
+      var write = new Write(it.subject, it.dot, it.acknowledged, Math.max(it.holders, holders));
+      bytes += confirmed.putLast(it.subject, write) == null ? it.subject.bytes() : 0;
     }
     keepConfirmed(room);
     held = onDisk ? held.min(figure) : figure;
@@ -135,9 +184,9 @@ public final class RecentWrites {
     fewest = NONE_YET;
   }
 
-  /** No later WAIT asks for the confirmed write of this key. */
-  public void remove(Key key) {
-    bytes -= confirmed.remove(key) == null ? 0 : bytesOf(key);
+  /** No later WAIT asks for the confirmed write of this subject. */
+  public void remove(Subject subject) {
+    bytes -= confirmed.remove(subject) == null ? 0 : subject.bytes();
   }
 
   /** The approximate memory that {@link #drop} frees. */
@@ -172,7 +221,7 @@ public final class RecentWrites {
     boolean wasLarge = unconfirmed.size() > 2 * FEW_WRITES;
     while (unconfirmed.size() > count) {
       var dropped = unconfirmed.remove();
-      bytes -= bytesOf(dropped.key);
+      bytes -= dropped.subject.bytes();
       wroteMany(dropped.acknowledged);
       limit = FEW_WRITES;
     }
@@ -187,10 +236,11 @@ public final class RecentWrites {
     confirmed = wasLarge ? new LinkedHashMap<>(confirmed) : confirmed;
   }
 
-  /** For each key that is kept, the last write since the last WAIT. */
-  public Map<Key, Write> latest() {
-    var latest = new LinkedHashMap<Key, Write>();
-    unconfirmed.forEach(write -> latest.merge(write.key, write, (a, b) -> a.dot.compareTo(b.dot) < 0 ? b : a));
+  /** For each subject that is kept, the last write since the last WAIT. */
+  public Map<Subject, Write> latest() {
+    var latest = new LinkedHashMap<Subject, Write>();
+    unconfirmed
+        .forEach(it -> latest.merge(it.subject, it, (a, b) -> a.dot.compareTo(b.dot) < 0 ? a.then(b) : b.then(a)));
     return latest;
   }
 }

@@ -17,7 +17,6 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -98,7 +97,7 @@ class ConfirmTranscriptTest extends Transcript {
   }
 
   private void allLackAnOldWriteOf(int formerHolders) {
-    var old = new Request.Confirm.Acknowledged(KEY, NEW.version(), 0, OptionalInt.of(formerHolders));
+    var old = new Request.Confirm.Acknowledged(KEY, NEW.version(), 0, formerHolders, true, Optional.of(List.of()));
     ask(new Request.Confirm(List.of(old), 1, true, false, TIMEOUT));
     for (int place = 0; place < 3; place++) {
       says(answer(place, 2 + place, holds(false)), asked(place, 5 + place, fetchWeakly()));

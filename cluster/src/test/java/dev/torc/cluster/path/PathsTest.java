@@ -237,7 +237,8 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
     requests.ask(ordered("a"), by.withSession(Optional.of(session)), outcomes::add);
 
     assertThat(session.seen(Key.of(A)).covers(dot)).isTrue();
-    assertThat(by.writes().latest().values()).containsOnly(new RecentWrites.Write(Key.of(A), dot, 3, 3));
+    assertThat(by.writes().latest().values())
+        .containsOnly(new RecentWrites.Write(RecentWrites.Subject.whole(Key.of(A)), dot, 3, 3));
   }
 
   /** Other time limits rely on the longest time that a request may take. */

@@ -7,6 +7,8 @@ import dev.torc.cluster.session.RecentWrites.Figure;
 import dev.torc.cluster.session.RecentWrites.Write;
 import dev.torc.cluster.version.Dot;
 import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Collectors;
@@ -102,6 +104,26 @@ class RecentWritesTest {
     assertThat(question.atMost()).isEqualTo(new Figure(0, false));
     writes.onAnswer(question, question.atMost(), true);
     assertThat(writes.ask(2, false, false, false).atMost().others()).isEqualTo(Integer.MAX_VALUE);
+  }
+
+  @Test
+  void theAcknowledgementsOfALaterBatchProveNothingOfAnEarlierOne() {
+    var collection = RecentWrites.Subject.whole(key(1));
+    writes.wrote(collection, new Dot(1, 5), 2);
+    for (int hlc = 6; hlc < 8; hlc++) {
+      writes.wrote(collection, new Dot(1, hlc), 3);
+      var question = writes.ask(1, false, false, false);
+      assertThat(question.writes()).containsExactly(new Write(collection, new Dot(1, hlc), 2, 2));
+      writes.onAnswer(question, new Figure(1, true), false);
+    }
+  }
+
+  @Test
+  void theIdsOfElementsCountWithTheirSize() {
+    writes.wrote(new RecentWrites.Subject(key(1), Optional.of(List.of(Bytes.of("x".repeat(1_025))))), new Dot(1, 5), 2);
+    assertThat(writes.bytes()).isGreaterThan(1_025);
+    writes.drop();
+    assertThat(writes.bytes()).isZero();
   }
 
   @Test

@@ -69,7 +69,7 @@ public final class ElementsCoordination extends CompositeCoordination {
   /** The client has also seen the write that has hidden the empty key. */
   private Outcome withHiding(Outcome.Written hidden) {
     return new Outcome.Replaced(replaced.before(), replaced.written().map(it -> new Outcome.Written(it.dot(),
-        it.existed(), Context.of(it.context().version().with(hidden.dot())), it.replicas())));
+        it.existed(), Context.of(it.context().version().with(hidden.dot())), it.replicas())), replaced.ids());
   }
 
   private void onRead(Outcome outcome, EventContext context) {
@@ -85,7 +85,7 @@ public final class ElementsCoordination extends CompositeCoordination {
     var deleted = found.record().deleted(wall);
     var writes = asked.writes().stream().filter(write -> !write.content().isTombstone()
         || found.record().find(write.id(), deleted, wall).isPresent()).toList();
-    replaced = new Outcome.Replaced(found.record(), Optional.empty());
+    replaced = new Outcome.Replaced(found.record(), Optional.empty(), writes.stream().map(ElementWrite::id).toList());
     if (writes.isEmpty()) {
       finishOrLook(asked.writes().isEmpty(), context);
       return;
@@ -117,7 +117,7 @@ public final class ElementsCoordination extends CompositeCoordination {
       finish(outcome, context);
       return;
     }
-    replaced = new Outcome.Replaced(replaced.before(), Optional.of(written));
+    replaced = new Outcome.Replaced(replaced.before(), Optional.of(written), replaced.ids());
     finishOrLook(asked.writes().stream().allMatch(write -> write.content().isTombstone()), context);
   }
 

@@ -3,8 +3,10 @@ package dev.torc.cluster.coordination.write;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import java.util.TreeSet;
 
 /**
  * On how many replicas several writes are: the lowest number of all of them. A {@link HoldersCoordination} counts the
@@ -32,8 +34,10 @@ public final class ConfirmCoordination extends CompositeCoordination {
       int replicas = Math.min(context.ring().replicas(), context.ring().members().size());
       finish(new Outcome.Confirmed(replicas - 1, true, true), context);
     }
+    var compared = new TreeSet<Key>();
     for (var write : confirm.writes()) {
-      context.open(new HoldersCoordination(write, confirm, new ReplyTarget.Part(this)));
+      boolean mayRepair = write.elements().isEmpty() && compared.add(write.key());
+      context.open(new HoldersCoordination(write, confirm, mayRepair, new ReplyTarget.Part(this)));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.cluster.coordination.write;
 
+import dev.torc.cluster.commit.level.RepairCoordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Quorum;
@@ -11,13 +12,22 @@ import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Backoff;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * Finds the replicas that hold a write. All live replicas are asked. A replica that lacks the write gets the record
  * from one that holds it, and is asked again. The operation ends when enough replicas hold the write, or at its
- * timeout. Until then it asks again at growing intervals. A replica that holds the write is not asked again.
+ * timeout. Until then it asks again at growing intervals.
+ *
+ * <p>
+ * A replica may have the version of a collection without its elements. So it must have the write in the record of each
+ * written element. If their ids are not known, {@link HolderFingerprints} decide, and differences are repaired.
  *
  * <p>
  * An old write may be reaped, which happens only after all replicas have held its deletion. It may also be lost. So it
@@ -45,20 +55,37 @@ final class HoldersCoordination extends Coordination {
   private long asked;
   /** The replicas that lack an old write, although they are not catching up. */
   private long absent;
+  /** The replicas that hold the elements. They are holders once they have synced, if that is required. */
+  private long proven;
+  /** The replicas whose open answer is the record with its values. */
+  private long fetching;
   private int self;
+  private boolean mayRepair;
+  /** Null if the elements of the write are known. */
+  private HolderFingerprints fingerprints;
 
-  HoldersCoordination(Request.Confirm.Acknowledged write, Request.Confirm confirm, ReplyTarget target) {
+  /** @param mayRepair false if another operation repairs the same key */
+  HoldersCoordination(Request.Confirm.Acknowledged write, Request.Confirm confirm, boolean mayRepair,
+      ReplyTarget target) {
     super(target, confirm.timeoutMillis());
     this.write = write;
     this.confirm = confirm;
+    this.mayRepair = mayRepair;
   }
 
   @Override
   public void start(EventContext context) {
     replicas = context.ring().preferenceList(write.key().slot(), write.replicas());
     self = replicas.indexOf(context.self());
+    fingerprints = write.elements().isEmpty() ? new HolderFingerprints(write, replicas) : null;
     askAll(context);
     context.wakeAfter(this, backoff.nextMillis());
+  }
+
+  /** After its first answer, a replica has merged the batch that it has voted for. Later locks are of other batches. */
+  @Override
+  public long lockPatienceMillis(EventContext context) {
+    return fingerprints != null && (asked & ~(fingerprints.answered() | proven)) == 0 ? 0 : Long.MAX_VALUE;
   }
 
   @Override
@@ -67,6 +94,7 @@ final class HoldersCoordination extends Coordination {
     askAll(context);
     if (!concludeIfEnough(context)) {
       context.wakeAfter(this, backoff.nextMillis());
+      repair(fingerprints == null ? 0 : fingerprints.onInterval(), context);
     }
   }
 
@@ -76,21 +104,30 @@ final class HoldersCoordination extends Coordination {
     asked &= ~(1L << place);
     if (answer instanceof StoreAnswer.Confirmed confirmed) {
       onConfirmed(place, confirmed.holds(), context);
+    } else if (answer.content() instanceof StoreAnswer.Seen seen) {
+      onSeen(place, seen, answer instanceof StoreAnswer.CatchingUp, context);
     } else if (answer.content() instanceof StoreAnswer.Held held) {
-      if (write.formerHolders().isEmpty() || held.record().version().covers(write.version())) {
+      if (!has(fetching, place)) {
+        onChecked(place, hasWrite(held.record()), context);
+      } else if (!write.isOld() || held.record().version().covers(write.version())) {
         onRecord(held.record(), context);
       } else if (!(answer instanceof StoreAnswer.CatchingUp)) {
         onAbsent(place, context);
       }
-    } else if (answer instanceof StoreAnswer.Merged) {
+    } else if (answer instanceof StoreAnswer.Merged
+        || (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING)) {
       askWhether(place, context);
     }
-    concludeIfEnough(context);
+    if (!concludeIfEnough(context) && isComparing() && (asked & fingerprints.answered()) == 0
+        && fingerprints.beginsRound()) {
+      askAll(context);
+    }
   }
 
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
     asked &= ~(1L << replicas.indexOf(replica));
+    proven &= holders | ~(1L << replicas.indexOf(replica));
     concludeIfEnough(context);
   }
 
@@ -99,21 +136,93 @@ final class HoldersCoordination extends Coordination {
     conclude(false, context);
   }
 
+  /** Whether a replica needs the fingerprints of the others, also of holders. */
+  private boolean isComparing() {
+    return fingerprints != null && (fingerprints.answered() & ~proven) != 0;
+  }
+
   private void askAll(EventContext context) {
     for (int i = 0; i < replicas.size(); i++) {
-      if (!has(holders, i) && !has(asked, i) && context.isLive(replicas.nodes().get(i))) {
+      if ((!has(holders, i) || isComparing()) && !has(asked, i) && context.isLive(replicas.nodes().get(i))) {
         askWhether(i, context);
       }
     }
   }
 
   private void askWhether(int place, EventContext context) {
-    ask(place, new StoreStep.Confirm(write.key(), write.version(), confirm.synced()), context);
+    if (has(proven & ~holders, place) || write.elements().filter(List::isEmpty).isPresent()) {
+      ask(place, new StoreStep.Confirm(write.key(), write.version(), confirm.synced()), context);
+    } else {
+      ask(place, fingerprints == null ? read(Outlines.SMALL_BYTES) : StoreStep.Look.atOutline(write.key()), context);
+    }
+  }
+
+  private StoreStep read(int outlineAboveBytes) {
+    return new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT, false, ids(), outlineAboveBytes);
+  }
+
+  private List<Bytes> ids() {
+    return write.elements().orElse(List.of());
+  }
+
+  private void fetch(int place, EventContext context) {
+    ask(place, read(Outlines.WHOLE), context);
+    fetching |= 1L << place;
   }
 
   private void ask(int place, StoreStep step, EventContext context) {
     asked |= 1L << place;
+    fetching &= ~(1L << place);
     context.ask(this, replicas.nodes().get(place), step);
+  }
+
+  /** A store drops the elements that the record of their key has deleted. */
+  private boolean hasWrite(StoredRecord record) {
+    return record.version().covers(write.version()) && (record.deletedForGood().covers(write.version())
+        || ids().stream().allMatch(id -> record.element(id).version().covers(write.version())));
+  }
+
+  private void onSeen(int place, StoreAnswer.Seen seen, boolean isCatchingUp, EventContext context) {
+    boolean hasVersion = seen.record().version().covers(write.version());
+    if (hasVersion && seen.record().collectionType().isEmpty()) {
+      onChecked(place, true, context);
+      return;
+    }
+    onProven(fingerprints.onSeen(place, seen, isCatchingUp), context);
+    if (!hasVersion && !has(asked, place)) {
+      onConfirmed(place, false, context);
+    }
+  }
+
+  private void onChecked(int place, boolean holds, EventContext context) {
+    onProven(holds ? 1L << place : 0, context);
+    if (!has(asked, place)) {
+      onConfirmed(place, holds, context);
+    }
+  }
+
+  /** The sync follows the proof, so that it covers the elements. */
+  private void onProven(long places, EventContext context) {
+    proven |= places;
+    holders |= confirm.synced() ? 0 : places;
+    places(places & ~holders & ~asked).forEach(place -> askWhether(place, context));
+  }
+
+  private void repair(long due, EventContext context) {
+    var nodes = places(due).mapToObj(replicas.nodes()::get).filter(context::isLive).toList();
+    if (mayRepair && (due & ~proven) != 0 && nodes.size() > 1) {
+      mayRepair = false;
+      context.open(new RepairCoordination(write.key(), nodes, leftMillis(context), this::onRepaired));
+    }
+  }
+
+  private void onRepaired(Set<NodeId> equal, EventContext context) {
+    mayRepair = true;
+    long places = equal.stream().mapToLong(node -> 1L << replicas.indexOf(node)).sum();
+    if (context.isOpen(this) && fingerprints.includesHolder(places)) {
+      onProven(places, context);
+      concludeIfEnough(context);
+    }
   }
 
   private void onConfirmed(int place, boolean holds, EventContext context) {
@@ -121,29 +230,30 @@ final class HoldersCoordination extends Coordination {
       holders |= 1L << place;
     } else {
       lacking |= 1L << place;
+      proven &= holders | ~(1L << place);
     }
-    if (holders == 0 && write.formerHolders().isPresent()) {
+    if (holders == 0 && write.isOld()) {
       // Only the answer to a fetch shows whether the replica is catching up.
-      ask(place, new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT), context);
+      fetch(place, context);
     }
     lacking &= ~holders;
     int source = Long.numberOfTrailingZeros(holders);
     if (lacking != 0 && holders != 0 && !has(asked, source)) {
-      ask(source, new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT), context);
+      fetch(source, context);
     }
   }
 
   private void onAbsent(int place, EventContext context) {
     absent |= 1L << place;
-    if (holders == 0 && 2 * write.formerHolders().orElseThrow() > replicas.owners()
+    if (holders == 0 && 2 * write.holders() > replicas.owners()
         && Quorum.of(Level.QUORUM, replicas, context.ring()).isReachedBy(absent)) {
       holders = (1L << replicas.size()) - 1;
     }
   }
 
-  /** The record of a collection has its version without its elements. So only hints and repairs bring such a write. */
+  /** The record of a collection travels only with the written elements. */
   private void onRecord(StoredRecord record, EventContext context) {
-    boolean isWhole = record.collectionType().isEmpty();
+    boolean isWhole = record.collectionType().isEmpty() || !ids().isEmpty();
     for (int i = 0; isWhole && i < replicas.size(); i++) {
       if (has(lacking, i) && !has(asked, i) && context.isLive(replicas.nodes().get(i))) {
         ask(i, new StoreStep.Merge(write.key(), record), context);
@@ -156,7 +266,7 @@ final class HoldersCoordination extends Coordination {
   private boolean concludeIfEnough(EventContext context) {
     int wanted = Math.min(confirm.replicas(), replicas.size() - 1);
     boolean enough = others() >= wanted && (isSelf() || !confirm.withSelf());
-    boolean told = wanted > 0 || asked == 0 || hasWaited;
+    boolean told = wanted > 0 || (asked == 0 && !isComparing()) || hasWaited;
     boolean isGone = holders == 0 && Long.bitCount(absent) == replicas.size();
     if ((enough && told) || isGone) {
       conclude(true, context);
@@ -174,6 +284,10 @@ final class HoldersCoordination extends Coordination {
 
   private void conclude(boolean isAll, EventContext context) {
     finish(new Outcome.Confirmed(others(), isSelf(), isAll), context);
+  }
+
+  private IntStream places(long places) {
+    return IntStream.range(0, replicas.size()).filter(place -> has(places, place));
   }
 
   private static boolean has(long places, int place) {

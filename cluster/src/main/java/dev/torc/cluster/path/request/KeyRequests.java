@@ -19,6 +19,7 @@ import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.RecentWrites;
+import dev.torc.cluster.session.RecentWrites.Subject;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.storage.element.Selected;
@@ -393,29 +394,31 @@ public final class KeyRequests {
       KeyEvent.of(request, outcome).forEach(events::send);
     }
     if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
-      onWritten(write.key(), write.terms(), written.dot(), written.replicas(), writes);
+      onWritten(Subject.of(write.key()), write.terms(), written.dot(), written.replicas(), writes);
     } else if (outcome instanceof Outcome.Executed executed) {
       writes.wrote(executed);
     } else if (outcome instanceof Outcome.Replaced replaced && request instanceof Request.WriteElements write) {
-      replaced.written().ifPresent(it -> onWritten(write.key(), write.terms(), it.dot(), it.replicas(), writes));
+      replaced.written().ifPresent(it -> onWritten(new Subject(write.key(), Optional.of(replaced.ids())),
+          write.terms(), it.dot(), it.replicas(), writes));
     } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write increment) {
-      onWritten(increment.key(), increment.terms(), changed.version().greatest(), changed.replicas(), writes);
+      onWritten(Subject.of(increment.key()), increment.terms(), changed.version().greatest(), changed.replicas(),
+          writes);
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
       writes.wrote(swap.key(), swapped.context().version().greatest(),
           Level.QUORUM.required(replicas(requirements.of(swap.key().bytes(), swap.levels()).write())));
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Publish publish
         && swapped.isDone()) {
-      writes.wrote(publish.to(), swapped.context().version().greatest(),
+      writes.wrote(Subject.whole(publish.to()), swapped.context().version().greatest(),
           Level.QUORUM.required(replicas(requirements.of(publish.to().bytes(), publish.levels()).write())));
     } else if (request instanceof Request.Flush) {
       writes.wroteMany(Level.QUORUM.required(Math.min(ring.get().replicas(), members())));
     }
   }
 
-  private void onWritten(Key key, Terms terms, Dot dot, int acknowledged, RecentWrites writes) {
-    writes.wrote(key, dot, acknowledged);
+  private void onWritten(Subject subject, Terms terms, Dot dot, int acknowledged, RecentWrites writes) {
+    writes.wrote(subject, dot, acknowledged);
     if (2 * acknowledged <= replicas(terms)) {
-      writes.weak().onWritten(key, dot, acknowledged);
+      writes.weak().onWritten(subject.key(), dot, acknowledged);
     }
   }
 }

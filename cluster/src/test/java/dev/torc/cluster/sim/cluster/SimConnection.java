@@ -7,6 +7,7 @@ import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.KeyspaceCommands;
 import dev.torc.cluster.path.KvCommands;
 import dev.torc.cluster.path.ReplicaCountGuard;
+import dev.torc.cluster.path.WaitCommands;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.Line;
@@ -259,6 +260,10 @@ public final class SimConnection implements Caller {
           kv.readAll(it, by, this::answer);
         } else if (command instanceof KvCommand.MSet it) {
           kv.writeAll(it, by, this::answer);
+        } else if (command instanceof KeyspaceCommand.Wait it) {
+          new WaitCommands(requests, ofKeys, false).run(it, by.writes(), () -> hasHungUp, this::answer);
+        } else if (command instanceof KeyspaceCommand.WaitAof it) {
+          new WaitCommands(requests, ofKeys, false).run(it, by.writes(), () -> hasHungUp, this::answer);
         } else if (command instanceof KeyspaceCommand it) {
           new KeyspaceCommands(ofKeys, Long.MAX_VALUE).run(it, cluster.rangesWithKeys(), by, this::answer);
         } else if (command instanceof KvCommand.PolicySet it) {
