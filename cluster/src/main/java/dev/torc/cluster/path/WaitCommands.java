@@ -32,6 +32,8 @@ public final class WaitCommands {
   private static final long COUNT_MILLIS = 250;
   /** Each write of a part takes a place of the coordinator. The commands of an event loop share about so many. */
   private static final int SHARED_WRITES = 2 * InParts.MAX_WRITES;
+  /** Replicas read each written element. So many of them count as one more write of a part. */
+  private static final int ELEMENTS_PER_WRITE = 4;
 
   private final Requests shell;
   private final KeyRequests requests;
@@ -97,12 +99,21 @@ public final class WaitCommands {
 
     private void ask() {
       openParts++;
-      int size = Math.clamp(SHARED_WRITES / openParts, 1, InParts.MAX_WRITES);
-      var part = question.writes().subList(Math.max(0, left - size), left);
+      var part = nextPart();
       long minMillis = part.size() == question.writes().size() ? 1 : COUNT_MILLIS;
       var asked = part.stream().map(this::acknowledged);
       shell.request(new Request.Confirm(asked.toList(), wanted.others(), wanted.self(), onDisk,
           Math.clamp(endsAtMillis - steadyMillis(), minMillis, AT_ONCE_MILLIS)), outcome -> onOutcome(part, outcome));
+    }
+
+    private List<Write> nextPart() {
+      int room = Math.clamp(SHARED_WRITES / openParts, 1, InParts.MAX_WRITES);
+      int from = left;
+      while (from > 0 && room > 0) {
+        from--;
+        room -= 1 + question.writes().get(from).subject().elements().map(List::size).orElse(0) / ELEMENTS_PER_WRITE;
+      }
+      return question.writes().subList(from, left);
     }
 
     /** Some elements of an old write may be reaped while a replica lacks the others. So their ids prove nothing. */

@@ -180,6 +180,17 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   }
 
   @Test
+  void waitReadsFewElementsAtOnce() {
+    var ids = Optional.of(IntStream.range(1_000, 2_000).mapToObj(i -> Bytes.of("f" + i)).toList());
+    IntStream.range(0, 100)
+        .forEach(i -> by.writes().wrote(new RecentWrites.Subject(Key.of(Bytes.of("k" + i)), ids), dot, 2));
+
+    assertThat(waitFor(2)).isEqualTo(RespValue.integer(2));
+    assertThat(sent).allMatch(it -> ((Request.Confirm) it).writes().size() < 10);
+    assertThat(sent.stream().mapToInt(it -> ((Request.Confirm) it).writes().size()).sum()).isEqualTo(100);
+  }
+
+  @Test
   void manyWaitsLeaveRoomInTheCoordinatorAndCountTheLiveReplicasAtTheirTimeout() {
     isOneDown = true;
     var waits = new WaitCommands(this, requests, true);

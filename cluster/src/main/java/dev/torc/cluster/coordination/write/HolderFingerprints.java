@@ -29,6 +29,8 @@ final class HolderFingerprints {
   private final int[] answers;
   private long withVersion;
   private long withoutVersion;
+  /** The replicas that have had the version and no collection. They hold the write without a comparison. */
+  private long replaced;
   /** The owners that hold all that they have acknowledged. */
   private long whole;
   private boolean isLarge;
@@ -72,6 +74,10 @@ final class HolderFingerprints {
         || Long.bitCount((replicas | withoutVersion) & whole) + voters > owners);
   }
 
+  void onReplaced(int place) {
+    replaced |= 1L << place;
+  }
+
   long answered() {
     return withVersion | withoutVersion;
   }
@@ -94,6 +100,9 @@ final class HolderFingerprints {
     for (int i = 0; i < answers.length; i++) {
       due |= Math.min(intervals, answers[i]) >= (isLarge ? MIN_DIFFERENCES : 1) ? 1L << i : 0;
     }
-    return includesHolder(due) ? due : 0;
+    if (includesHolder(due)) {
+      return due;
+    }
+    return replaced != 0 && (due & withVersion) != 0 ? due | replaced : 0;
   }
 }

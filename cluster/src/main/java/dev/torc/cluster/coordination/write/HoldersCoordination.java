@@ -108,6 +108,8 @@ final class HoldersCoordination extends Coordination {
       onSeen(place, seen, answer instanceof StoreAnswer.CatchingUp, context);
     } else if (answer.content() instanceof StoreAnswer.Held held) {
       if (!has(fetching, place)) {
+        // The record is not kept, and the operation may wait long for another replica.
+        context.values().release(this);
         onChecked(place, hasWrite(held.record()), context);
       } else if (!write.isOld() || held.record().version().covers(write.version())) {
         onRecord(held.record(), context);
@@ -185,6 +187,7 @@ final class HoldersCoordination extends Coordination {
   private void onSeen(int place, StoreAnswer.Seen seen, boolean isCatchingUp, EventContext context) {
     boolean hasVersion = seen.record().version().covers(write.version());
     if (hasVersion && seen.record().collectionType().isEmpty()) {
+      fingerprints.onReplaced(place);
       onChecked(place, true, context);
       return;
     }

@@ -115,15 +115,28 @@ class WaitOnElementsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"DEL a", "SET a v"})
+  void aReplicaThatHasMissedOnlyTheEndOfTheCollectionCounts(String line) {
+    schedule.call(client, "SADD a x");
+    miss(schedule.connect(0), line, 2);
+
+    assertThat(schedule.call(client, "WAIT 2 900")).containsExactly(":2");
+  }
+
   private void keepAdding(SimConnection connection, String key) {
     connection.send("SADD " + key + " other" + added++, reply -> keepAdding(connection, key));
   }
 
   private void miss(String line, int... nodes) {
+    miss(client, line, nodes);
+  }
+
+  private void miss(SimConnection writer, String line, int... nodes) {
     schedule.pass(100);
     var lost = schedule.hold((from, effect) -> effect instanceof Effect.Send send
         && IntStream.of(nodes).anyMatch(node -> node == schedule.cluster.indexOf(send.to())));
-    assertThat(schedule.call(client, line).getFirst()).doesNotStartWith("-");
+    assertThat(schedule.call(writer, line).getFirst()).doesNotStartWith("-");
     schedule.pass(20);
     lost.drop();
   }
