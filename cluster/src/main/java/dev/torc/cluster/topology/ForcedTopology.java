@@ -17,6 +17,10 @@ import java.util.stream.Stream;
  * A topology that no council chose, because a majority of it is lost for good. One surviving node makes it. The lost
  * nodes must be off. The surviving owners of each slot keep it, and the slots then move as usual.
  *
+ * <p>
+ * A majority of the survivors may lack a write that another node still holds. Unless such a slot is in doubt, its lost
+ * owners stay in its list until it has moved, as after the removal of a dead node.
+ *
  * @param topology the new one
  * @param slotsInDoubt how many slots have lost the data of a majority of their owners, for some N, so that acknowledged
  *   writes may be gone
@@ -42,6 +46,17 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
           nodes -> 2 * nodes.stream().filter(node -> lost.contains(node) || emptied.contains(node)).count() > nodes
               .size());
     }
+
+    /** Whether, for each N, each majority of the next owners has an intact node of each earlier majority. */
+    private boolean keepsMajorities(Holders before, Holders next) {
+      return counts.stream().filter(count -> !before.hasSameNodes(next, count)).allMatch(count -> {
+        var earlier = before.first(count);
+        var later = next.first(count);
+        long gone = earlier.stream().filter(node -> !later.contains(node) || emptied.contains(node)).count();
+        long withWrite = earlier.size() / 2 + 1 - gone;
+        return 2 * withWrite >= later.size();
+      });
+    }
   }
 
   /** @param seat of the node that makes the topology; it alone is the next council */
@@ -59,8 +74,11 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
       var before = present.owners().of(slot);
       // The later nodes of the list have no records of the slot, so they must not count yet.
       var left = new Holders(before.first(0).stream().filter(node -> !lost.contains(node)).toList(), before.replicas());
-      inDoubt += loss.hasMajorityOf(before) ? 1 : 0;
-      owners.put(slot, left.isNone() ? target.of(slot) : left);
+      boolean isInDoubt = loss.hasMajorityOf(before);
+      inDoubt += isInDoubt ? 1 : 0;
+      if (isInDoubt || loss.keepsMajorities(before, left)) {
+        owners.put(slot, left.isNone() ? target.of(slot) : left);
+      }
       if (!present.moving().of(slot).isNone()) {
         moving.put(slot, Holders.NONE);
       }

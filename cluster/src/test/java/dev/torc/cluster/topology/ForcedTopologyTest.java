@@ -7,10 +7,12 @@ import static dev.torc.cluster.topology.TopologyExamples.settled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ForcedTopologyTest {
@@ -61,6 +63,27 @@ class ForcedTopologyTest {
     assertThat(ForcedTopology.of(cluster(3, 3), both, seat).topology().member(node(2)).orElseThrow().isIn()).isTrue();
     var single = new ForcedTopology.Loss(List.of(node(1)), List.of(), List.of(0, 1));
     assertThat(ForcedTopology.of(cluster(3, 3), single, seat).slotsInDoubt()).isBetween(Slot.COUNT / 4, Slot.COUNT / 2);
+  }
+
+  @Test
+  void outsideTheDoubtEachMajorityOfEachNMeetsEachEarlierOne() {
+    var lost = List.of(node(1), node(2));
+    for (int replicas : List.of(2, 3, 5)) {
+      var present = cluster(6, replicas);
+      for (var counts : List.of(List.of(0), List.of(0, 3), List.of(0, 4), List.of(0, 5))) {
+        var forced = ForcedTopology.of(present, new ForcedTopology.Loss(lost, List.of(), counts), new Seat(node(3), 7));
+        long unsafe = IntStream.range(0, Slot.COUNT).filter(slot -> counts.stream().anyMatch(count -> mayMiss(
+            present.owners().of(slot).first(count), forced.topology().owners().of(slot).first(count), lost))).count();
+        assertThat(unsafe).as("N %d with %s", replicas, counts).isEqualTo(forced.slotsInDoubt());
+      }
+    }
+  }
+
+  /** The worst write has left out as many of the later owners as it may. */
+  private static boolean mayMiss(List<NodeId> before, List<NodeId> after, List<NodeId> lost) {
+    var alive = after.stream().filter(id -> !lost.contains(id)).toList();
+    var withWrite = alive.stream().filter(before::contains).skip((before.size() - 1) / 2).toList();
+    return withWrite.isEmpty() || alive.size() - withWrite.size() > after.size() / 2;
   }
 
   @Test
