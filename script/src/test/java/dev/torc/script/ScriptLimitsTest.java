@@ -53,6 +53,7 @@ class ScriptLimitsTest {
       "local f = function() end while true do local g = f f = function() return g end end",
       "local t = {} while true do t[#t + 1] = coroutine.create(function() end) end",
       "local t = {} while true do t[#t + 1] = ('x'):rep(1e4) end",
+      "local t, name = {}, ('x'):rep(1e5) for i = 1, 200 do t[i] = loadstring('', name) end",
       "local t = {} while true do t[#t + 1] = loadstring('return 1, 2, 3') end",
       "local t = {} for i = 1, 200 do t[i] = loadstring('--' .. ('x'):rep(1e4)) end",
       "local t = {} for i = 1, 200 do t[i] = loadstring('local ' .. ('x'):rep(1e4), 'name') end",
@@ -60,6 +61,7 @@ class ScriptLimitsTest {
       "local s = ('x'):rep(3e5) redis.pcall('xadd', 'k', '*', s, s, s, s)",
       "return cjson.decode('[' .. ('[],'):rep(1e4) .. '1]')",
       "return cmsgpack.unpack('\\221\\0\\15\\255\\255' .. ('\\144'):rep(1048575))",
+      "error({err = ('x'):rep(3e5)})", "error(('x'):rep(3e5), 0)", "redis.error_reply(('x'):rep(3e5))",
       "return ('x'):rep(1e5):gsub('x', ('y'):rep(100))",
       "return ('x'):rep(1e5):gsub('x', function() return ('y'):rep(100) end)",
       "return table.concat({('x'):rep(2e5), ''}, ('y'):rep(9e5))",
@@ -71,6 +73,8 @@ class ScriptLimitsTest {
           + "local a, s = 1, ('x'):rep(1e5) t[i] = function() return a end coroutine.yield() end)() end",
       "local function f(n) local t = {('x'):rep(1e5), 1} "
           + "table.sort(t, function(a, b) b, t[1] = 1, 1 if n > 0 then f(n - 1) end end) end f(50)",
+      "local function f(n) xpcall(function() error({('x'):rep(1e5)}) end, "
+          + "function(e) if e then error() elseif n > 0 then f(n - 1) end end) end f(50)",
       "while true do pcall(string.rep, 'x', 1e9) end"})
   void aRunEndsWhenItsMemoryIsUsedUp(String script) {
     assertThat(Running.run(script).end()).isEqualTo(End.MEMORY);

@@ -114,7 +114,10 @@ final class BaseLibrary {
     try {
       return withFirst(true, in.machine().callProtected(in.at(1)));
     } catch (LuaError error) {
-      return Arguments.results(false, handled(in, error));
+      in.machine().keep(new Object[] {error.value()});
+      Object result = handled(in, error);
+      in.machine().dropKept();
+      return Arguments.results(false, result);
     }
   }
 
@@ -247,7 +250,7 @@ final class BaseLibrary {
 
   private static Object compile(Arguments in, LuaString text, LuaString name) {
     in.machine().spend(COMPILATION_STEPS + text.size());
-    in.memory().charge(LEAST_CODE_BYTES + (long) text.size() * CODE_BYTES);
+    in.memory().charge(LEAST_CODE_BYTES + (long) text.size() * CODE_BYTES + name.size());
     try {
       var prototype = Parser.parse(text.array(), name.cText(), CodeLimit.NEW);
       return new Closure(prototype, in.memory());

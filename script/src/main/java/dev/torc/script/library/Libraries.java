@@ -117,10 +117,11 @@ public final class Libraries {
     Object value = error.value();
     if (value instanceof LuaTable) {
       var text = machine.operators().toText(errorField(value, machine));
-      return text == null ? "ERR unknown error" : Replies.line(text);
+      return text == null ? "ERR unknown error" : Replies.errorLine(text, machine.memory());
     }
     var text = machine.operators().toText(value);
-    return "ERR " + (text != null ? Replies.line(text) : String.valueOf(value == null ? "nil" : value));
+    return "ERR "
+        + (text != null ? Replies.errorLine(text, machine.memory()) : String.valueOf(value == null ? "nil" : value));
   }
 
   private static Object errorField(Object table, Machine machine) {

@@ -141,7 +141,7 @@ final class RedisLibrary {
     if (in.size() != 1 || !(in.at(1) instanceof LuaString text)) {
       return error(in, "wrong number or type of arguments");
     }
-    var message = Replies.line(text);
+    var message = Replies.errorLine(text, in.memory());
     return Replies.error(message.startsWith("-") ? message.substring(1) : message, in.memory());
   }
 

@@ -32,6 +32,8 @@ public final class Replies {
   private static final int FORMAT_SIZE = 3;
   /** The objects of one item of a reply. */
   private static final long ITEM_BYTES = 48;
+  /** An error is copied several times as a text of Java, and an invalid byte becomes three. */
+  private static final int ERROR_MEMORY_FACTOR = 16;
 
   private final RespVersion version;
   private final long mostBytes;
@@ -193,8 +195,17 @@ public final class Replies {
     };
   }
 
+  /** @throws RunStopped if the copies of the text would not fit into the memory of the run */
+  static String errorLine(LuaString text, Memory memory) {
+    long maxBytes = memory.limit() / ERROR_MEMORY_FACTOR;
+    if (text.size() > maxBytes) {
+      throw new RunStopped(End.MEMORY, "an error of the script has more than " + maxBytes + " bytes");
+    }
+    return line(text);
+  }
+
   /** The bytes before the first zero, as text for a line of a reply. */
-  static String line(LuaString text) {
+  private static String line(LuaString text) {
     return Bytes.of(LuaString.bytes(text.cText())).text();
   }
 

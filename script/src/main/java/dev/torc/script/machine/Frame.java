@@ -5,6 +5,7 @@ import dev.torc.script.code.Prototype;
 import dev.torc.script.value.LiveValues;
 import dev.torc.script.value.Memory;
 import dev.torc.script.value.Tracked;
+import java.util.Arrays;
 
 /** One call of a function of the script. */
 final class Frame extends Tracked {
@@ -125,8 +126,10 @@ final class Frame extends Tracked {
     memory.charge(more);
   }
 
-  /** The call has ended. */
+  /** The call has ended. Java's stack may still refer to it, so it drops its values. */
   void release(Memory memory) {
+    Arrays.fill(registers, null);
+    open = NOTHING;
     memory.charge(-chargedBytes);
   }
 

@@ -198,6 +198,14 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
+  void theStoredScriptsOfATransactionCount() {
+    var calls = IntStream.range(0, 12).mapToObj(i -> client.ask("SCRIPT LOAD --" + HALF + i))
+        .map(sha -> "EVALSHA " + sha.replace("'", "") + " 0").collect(Collectors.joining(",", "MULTI,", ",EXEC"));
+    assertThat(client.askAll(calls.split(",")).getLast()).contains(NEEDS_MORE);
+    assertThat(client.ask("INCR afterScripts")).isEqualTo(":1");
+  }
+
+  @Test
   void aProgramHoldsNoValuesThatItDoesNotRead() {
     assertThat(client.ask("EVAL return(1) 10" + words("large", 10))).isEqualTo(":1");
     assertThat(client.ask("EVAL return(1) 100" + words("none", 100))).isEqualTo(":1");

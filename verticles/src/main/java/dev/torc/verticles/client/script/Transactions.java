@@ -20,6 +20,7 @@ import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -175,7 +176,7 @@ final class Transactions {
       if (ProgramSteps.isCall(command)) {
         calls.find(command, place, found -> {
           steps.add(found.call());
-          texts.put(found.call().sha1(), found.text());
+          keepText(command, found);
           onlyReads &= found.call().isReadOnly();
           next.run();
         }, error -> {
@@ -199,6 +200,14 @@ final class Transactions {
         database = select.database();
       }
       next.run();
+    }
+
+    /** The cache may drop a text of EVALSHA. The first one is not charged, so that any stored script can run. */
+    private void keepText(Command command, ScriptCalls.Found found) {
+      boolean isNew = texts.put(found.call().sha1(), found.text()) == null;
+      if (isNew && texts.size() > 1 && command instanceof ScriptCommand.Eval eval && eval.isSha()) {
+        by.memory().charge(found.text().size());
+      }
     }
 
     private void runLater(int step, Command command) {
