@@ -28,6 +28,7 @@ final class ScriptRun {
       return new ScriptResult(End.RETURNED, Libraries.reply(code.apply(machine), machine));
     } catch (LuaError error) {
       var place = machine.placeOfError();
+      machine.memory().checkMessage(place == null ? 0 : place.source().length());
       return ScriptResult.failed(End.RAISED, Libraries.message(error, machine)
           + (place == null ? "" : " script: " + name + ", on " + place.source() + ":" + place.line() + "."));
     }

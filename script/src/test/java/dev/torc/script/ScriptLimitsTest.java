@@ -75,6 +75,12 @@ class ScriptLimitsTest {
           + "table.sort(t, function(a, b) b, t[1] = 1, 1 if n > 0 then f(n - 1) end end) end f(50)",
       "local function f(n) xpcall(function() error({('x'):rep(1e5)}) end, "
           + "function(e) if e then error() elseif n > 0 then f(n - 1) end end) end f(50)",
+      "local function f(n) local t = setmetatable({('x'):rep(1e5)}, {}) local h = {} getmetatable(t).__index = h "
+          + "setmetatable(h, {__index = function() t = nil if n > 0 then f(n - 1) end end}) "
+          + "local a, b, c, d, e, g = 1, 1, 1, 1, 1, 1 return t.x end f(50)",
+      "local m, f = {} local function arm(n) local s = ('x'):rep(1e5) "
+          + "m.__unm = function() return f(n - 1, #s) end end "
+          + "f = function(n) if n > 0 then arm(n) return -setmetatable({}, m) end end f(50)",
       "while true do pcall(string.rep, 'x', 1e9) end"})
   void aRunEndsWhenItsMemoryIsUsedUp(String script) {
     assertThat(Running.run(script).end()).isEqualTo(End.MEMORY);
@@ -155,6 +161,20 @@ class ScriptLimitsTest {
     var function = "local function f(" + "a,".repeat(190) + "a) ";
     var script = declaration + function.repeat(150) + "local function f() " + "x=x ".repeat(200_000);
     assertThat(Running.reply(script + "end ".repeat(151) + "return 1")).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pcall(error, s)", "pcall(assert, false, s)", "pcall(collectgarbage, s)",
+      "pcall(cjson.encode_keep_buffer, s)", "pcall(function() return _G[s] end)", "return {ok = s}",
+      "pcall(coroutine.wrap(function() error(s, 0) end))", "loadstring('error()', s)()", "return {err = s}"})
+  void aLongTextBecomesNoMessage(String use) {
+    assertThat(Running.run("local s = ('x'):rep(1e5) " + use).end()).isEqualTo(End.MEMORY);
+  }
+
+  @Test
+  void aLongDecimalNumberKeepsItsValue() {
+    assertThat(Running.reply("local z = ('0'):rep(2000) return {z + 0, (z .. '7') + 0, ('7' .. z .. 'e-2000') + 0, "
+        + "('.' .. z .. '7E+2001') + 0, ('9007199254740993.' .. z .. '1') - 2^53}")).isEqualTo("[0, 7, 7, 7, 2]");
   }
 
   @Test

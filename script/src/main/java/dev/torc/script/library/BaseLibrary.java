@@ -70,14 +70,14 @@ final class BaseLibrary {
     if (Operators.isTrue(in.value(1))) {
       return in.from(1);
     }
-    throw in.error(in.at(2) == null ? "assertion failed!" : in.text(2).cText());
+    throw in.error(in.at(2) == null ? "assertion failed!" : in.text(2).forMessage(in.memory()).cText());
   }
 
   private static Object error(Arguments in) {
     int level = in.int32(2, 1);
     Object value = in.at(1);
     if (level > 0 && (value instanceof LuaString || value instanceof Double)) {
-      throw in.error(in.text(1).text(), level);
+      throw in.error(in.text(1).forMessage(in.memory()).text(), level);
     }
     throw new LuaError(value);
   }
@@ -218,8 +218,7 @@ final class BaseLibrary {
 
   /** As {@code tostring} shows a value. */
   static Object text(Arguments in, Object value) {
-    var metatable = in.machine().operators().metatable(value);
-    Object handler = metatable == null ? null : metatable.get(TEXT);
+    Object handler = in.machine().operators().handler(value, TEXT);
     if (handler != null) {
       return in.machine().callForOne(handler, value);
     }
@@ -284,7 +283,7 @@ final class BaseLibrary {
 
   /** Java collects garbage by itself. So only the count has a meaning. */
   private static Object collectGarbage(Arguments in) {
-    var option = in.at(1) == null ? "collect" : in.text(1).cText();
+    var option = in.at(1) == null ? "collect" : in.text(1).forMessage(in.memory()).cText();
     in.int32(2, 0);
     return switch (option) {
       case "count" -> in.memory().used() / 1024.0;

@@ -64,7 +64,7 @@ final class CoroutineLibrary {
         return continued(call, coroutine, call.from(1));
       } catch (LuaError error) {
         if (error.value() instanceof LuaString text) {
-          throw call.error(text.text());
+          throw call.error(text.forMessage(call.memory()).text());
         }
         throw error;
       }

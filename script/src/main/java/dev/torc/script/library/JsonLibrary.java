@@ -11,6 +11,9 @@ import java.util.function.Function;
 
 /** The table {@code cjson}. */
 final class JsonLibrary {
+  private static final LuaString NAME = LuaString.constant("cjson");
+  private static final LuaString VERSION = LuaString.constant("2.1.0");
+
   private JsonLibrary() {}
 
   private static Map<String, NativeFunction.Body> functions(Function<Arguments, JsonSettings> settings) {
@@ -38,17 +41,16 @@ final class JsonLibrary {
   private static Map<String, Object> constants() {
     var constants = new LinkedHashMap<String, Object>();
     constants.put("null", NullPointer.NULL);
-    constants.put("_NAME", LuaString.constant("cjson"));
-    constants.put("_VERSION", LuaString.constant("2.1.0"));
+    constants.put("_NAME", NAME);
+    constants.put("_VERSION", VERSION);
     return constants;
   }
 
   private static Object withOwnSettings(Arguments in) {
     var own = new JsonSettings();
     var table = new LuaTable(in.memory());
-    functions(call -> own).forEach((name, body) -> table.put(LuaString.constant(name), new NativeFunction(in.memory(),
-        body)));
-    constants().forEach((name, value) -> table.put(LuaString.constant(name), value));
+    functions(call -> own).forEach((name, body) -> table.put(in.string(name), new NativeFunction(in.memory(), body)));
+    constants().forEach((name, value) -> table.put(in.string(name), value));
     return table;
   }
 }

@@ -50,7 +50,7 @@ final class JsonSettings {
     if (value instanceof Boolean truth) {
       return truth ? ON : OFF;
     }
-    var word = in.text(1).cText();
+    var word = in.text(1).forMessage(in.memory()).cText();
     int index = options.indexOf(word);
     if (index < 0) {
       throw in.wrong(1, "invalid option '" + word + "'");

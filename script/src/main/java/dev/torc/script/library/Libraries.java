@@ -64,6 +64,7 @@ public final class Libraries {
     if (name == null) {
       throw in.error("Second argument to luaProtectedTableError must be a string or number");
     }
+    in.memory().checkMessage(name.size());
     throw in.error("Script attempted to access nonexistent global variable '" + name.cText() + "'");
   }
 
@@ -109,7 +110,7 @@ public final class Libraries {
 
   /** The reply for a value that a script has returned. */
   public static RespValue reply(Object value, Machine machine) {
-    return Replies.fromLua(value, ((RunState) machine.state()).replies, machine.memory().limit() / 2);
+    return Replies.fromLua(value, ((RunState) machine.state()).replies, machine.memory());
   }
 
   /** The text of an error that a script has not caught, without the place where it was raised. */

@@ -150,7 +150,7 @@ final class RedisLibrary {
       return error(in, "wrong number or type of arguments");
     }
     var table = new LuaTable(in.memory());
-    table.put(LuaString.constant("ok"), text);
+    table.put(in.string("ok"), text);
     return table;
   }
 

@@ -32,16 +32,16 @@ public final class Replies {
   private static final int FORMAT_SIZE = 3;
   /** The objects of one item of a reply. */
   private static final long ITEM_BYTES = 48;
-  /** An error is copied several times as a text of Java, and an invalid byte becomes three. */
-  private static final int ERROR_MEMORY_FACTOR = 16;
 
   private final RespVersion version;
+  private final Memory memory;
   private final long mostBytes;
   private long bytes;
 
-  private Replies(RespVersion version, long mostBytes) {
+  private Replies(RespVersion version, Memory memory) {
     this.version = version;
-    this.mostBytes = mostBytes;
+    this.memory = memory;
+    this.mostBytes = memory.limit() / 2;
   }
 
   // ---- to Lua
@@ -165,10 +165,10 @@ public final class Replies {
    * A table or a string may be in a result many times. So the reply may be far larger than the memory of the script.
    *
    * @param version that of the replies in the script; it decides on booleans
-   * @throws RunStopped if the reply needs more than so many bytes
+   * @throws RunStopped if the reply needs more than half of the memory
    */
-  static RespValue fromLua(Object value, RespVersion version, long mostBytes) {
-    return new Replies(version, mostBytes).fromLua(value, 0);
+  static RespValue fromLua(Object value, RespVersion version, Memory memory) {
+    return new Replies(version, memory).fromLua(value, 0);
   }
 
   private LuaString counted(LuaString text) {
@@ -197,11 +197,7 @@ public final class Replies {
 
   /** @throws RunStopped if the copies of the text would not fit into the memory of the run */
   static String errorLine(LuaString text, Memory memory) {
-    long maxBytes = memory.limit() / ERROR_MEMORY_FACTOR;
-    if (text.size() > maxBytes) {
-      throw new RunStopped(End.MEMORY, "an error of the script has more than " + maxBytes + " bytes");
-    }
-    return line(text);
+    return line(text.forMessage(memory));
   }
 
   /** The bytes before the first zero, as text for a line of a reply. */
@@ -221,11 +217,11 @@ public final class Replies {
 
   private RespValue fromTable(LuaTable table, int depth) {
     if (table.get(BaseLibrary.ERROR_FIELD) instanceof LuaString text) {
-      var error = withoutLineEnds(line(counted(text)));
+      var error = withoutLineEnds(line(counted(text).forMessage(memory)));
       return isText(error) ? RespValue.error(error) : rawLine('-', withoutLineEnds(text.cText()));
     }
     if (table.get(OK) instanceof LuaString text) {
-      var status = line(counted(text));
+      var status = line(counted(text).forMessage(memory));
       return isText(status) ? RespValue.simple(status) : rawLine('+', text.cText());
     }
     if (table.get(DOUBLE) instanceof Double number) {

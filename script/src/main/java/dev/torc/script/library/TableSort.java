@@ -51,11 +51,7 @@ final class TableSort {
     int low = from;
     int high = to;
     while (low < high) {
-      Object first = get(low);
-      Object last = get(high);
-      if (isLess(last, first)) {
-        set(low, last, high, first);
-      }
+      order(low, get(low), high);
       if (high - low == 1) {
         return;
       }
@@ -76,6 +72,13 @@ final class TableSort {
     }
   }
 
+  private void order(int low, Object first, int high) {
+    Object last = get(high);
+    if (isLess(last, first)) {
+      set(low, last, high, first);
+    }
+  }
+
   private void orderMiddle(int low, int middle, int high) {
     Object value = get(middle);
     Object first = get(low);
@@ -83,10 +86,9 @@ final class TableSort {
       set(middle, first, low, value);
       return;
     }
-    Object last = get(high);
-    if (isLess(last, value)) {
-      set(middle, last, high, value);
-    }
+    in.machine().keep(first);
+    order(middle, value, high);
+    in.machine().dropKept();
   }
 
   /** Moves the values below the one in the middle before it, and the others behind it. Returns its place. */

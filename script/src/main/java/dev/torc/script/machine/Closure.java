@@ -22,7 +22,7 @@ public final class Closure extends LuaFunction {
 
   @Override
   protected long footprint() {
-    return OVERHEAD;
+    return OVERHEAD + (long) upvalues.length * Integer.BYTES;
   }
 
   @Override

@@ -35,9 +35,12 @@ final class InstructionLoop {
     this.nextIndex = nextIndex;
   }
 
-  /** Runs a call and all that it calls in the script, until it returns or a coroutine pauses. */
-  Object execute(Frame start) {
-    var call = start;
+  /**
+   * Runs the current call and all that it calls in the script, until it returns or a coroutine pauses. The call is no
+   * parameter, because Java's stack would hold its values after its end.
+   */
+  Object execute() {
+    var call = machine.frame();
     int executed = 0;
     while (true) {
       Object[] r = call.registers;

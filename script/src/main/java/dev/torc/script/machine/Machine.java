@@ -15,6 +15,10 @@ import java.util.List;
  * One run of a script. A call from the script to a function of the script adds a {@link Frame}, and
  * {@link InstructionLoop#execute} continues there. Only library functions, metatables and iterators that call the
  * script need Java's stack. Their number is limited, as in Lua.
+ *
+ * <p>
+ * While Java calls the script, the function and its arguments count as live. Any other value in a variable of Java
+ * needs {@link #keep}, even if the variable is not read again.
  */
 public final class Machine {
   private static final int STEPS_BETWEEN_CHECKS = 4000;
@@ -147,16 +151,17 @@ public final class Machine {
     if (++nestedCalls >= MAX_NESTED_CALLS) {
       throw faults.of("C stack overflow");
     }
+    keep(function);
     keep(arguments);
     var outer = running;
     Object result;
     if (function instanceof Closure closure) {
       running = null;
       memory.pauseBuilding();
-      var entry = enter(closure, frame, arguments, 0, arguments.length);
-      entry.isEntry = true;
-      entry.isFromLibrary = outer != null;
-      result = interpreter.execute(entry);
+      enter(closure, frame, arguments, 0, arguments.length);
+      frame.isEntry = true;
+      frame.isFromLibrary = outer != null;
+      result = interpreter.execute();
       running = outer;
       if (outer != null) {
         memory.beginBuilding();
@@ -166,6 +171,7 @@ public final class Machine {
     } else {
       result = call(callHandler(function, Faults.NO_REGISTER), withFirst(function, arguments, 0, arguments.length));
     }
+    dropKept();
     dropKept();
     nestedCalls--;
     return result;
@@ -329,7 +335,9 @@ public final class Machine {
     if (nestedCalls >= MAX_NESTED_CALLS) {
       throw faults.withoutPlace("C stack overflow");
     }
+    memory.charge((long) values.length * Integer.BYTES);
     var mark = mark();
+    keep(values);
     int outerLevel = levelOfCoroutine;
     levelOfCoroutine = frame.level;
     if (coroutine != null) {
@@ -343,7 +351,8 @@ public final class Machine {
     running = null;
     memory.pauseBuilding();
     try {
-      Object result = interpreter.execute(continued(resumed, values));
+      switchTo(resumed, values);
+      Object result = interpreter.execute();
       resumed.state = Coroutine.State.DEAD;
       resumed.frame = null;
       if (yielded != null) {
@@ -370,16 +379,15 @@ public final class Machine {
     }
   }
 
-  private Frame continued(Coroutine resumed, Object[] values) {
+  private void switchTo(Coroutine resumed, Object[] values) {
     if (resumed.frame == null) {
-      var entry = enter(resumed.function, null, values, 0, values.length);
-      entry.isEntry = true;
-      return entry;
+      enter(resumed.function, null, values, 0, values.length);
+      frame.isEntry = true;
+      return;
     }
     frame = resumed.frame;
     resumed.frame = null;
     frame.deliver(values);
-    return frame;
   }
 
   /** Pauses the coroutine after the library function that runs has returned. */

@@ -59,7 +59,8 @@ public final class Operators {
     return value instanceof LuaTable table ? table.metatable() : value instanceof LuaString ? ofStrings : null;
   }
 
-  private Object handler(Object value, LuaString event) {
+  /** The field of the value's metatable, or null. */
+  public Object handler(Object value, LuaString event) {
     var metatable = metatable(value);
     return metatable == null ? null : metatable.get(event);
   }
@@ -87,7 +88,7 @@ public final class Operators {
         }
       }
       if (handler instanceof LuaFunction) {
-        return machine.callForOne(handler, at, key);
+        return callAtEndOfChain(container, handler, at, key);
       }
       at = handler;
     }
@@ -111,12 +112,20 @@ public final class Operators {
         }
       }
       if (handler instanceof LuaFunction) {
-        machine.call(handler, at, key, value);
+        callAtEndOfChain(container, handler, at, key, value);
         return;
       }
       at = handler;
     }
     throw machine.faults().of("loop in settable");
+  }
+
+  /** The handler gets the last table of a chain of metatables, while Java's stack still holds the first one. */
+  private Object callAtEndOfChain(Object container, Object handler, Object... arguments) {
+    machine.keep(container);
+    Object result = machine.callForOne(handler, arguments);
+    machine.dropKept();
+    return result;
   }
 
   private Object storeOrHandler(LuaTable table, Object key, Object value) {

@@ -1,6 +1,7 @@
 package dev.torc.script.value;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.script.host.RunStopped;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -73,6 +74,16 @@ public final class LuaString extends Tracked implements Comparable<LuaString> {
   /** One char for each byte. */
   public String text() {
     return new String(bytes, StandardCharsets.ISO_8859_1);
+  }
+
+  /**
+   * This string, for use in a message.
+   *
+   * @throws RunStopped if the copies of the text would not fit into the memory of the run
+   */
+  public LuaString forMessage(Memory memory) {
+    memory.checkMessage(bytes.length);
+    return this;
   }
 
   /** The part before the first zero byte, where C would see the end of the string. */

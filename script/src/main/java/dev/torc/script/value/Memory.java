@@ -15,6 +15,8 @@ import java.util.function.LongConsumer;
  */
 public final class Memory {
   private static final long NOTHING = -1;
+  /** A message is copied several times as a text of Java, and an invalid byte becomes three. */
+  private static final int MESSAGE_FACTOR = 16;
 
   private final long limit;
   private final Consumer<LiveValues> roots;
@@ -48,6 +50,14 @@ public final class Memory {
     charged += bytes;
     if (used > limit) {
       recount(bytes);
+    }
+  }
+
+  /** @throws RunStopped if the copies of an error or a status of this size would not fit */
+  public void checkMessage(int bytes) {
+    long maxBytes = limit / MESSAGE_FACTOR;
+    if (bytes > maxBytes) {
+      throw new RunStopped(End.MEMORY, "an error or status of the script has more than " + maxBytes + " bytes");
     }
   }
 

@@ -10,6 +10,7 @@ public final class NumberScanner {
   private static final int MAX_EXPONENT = 100_000;
   /** More than a double holds. Further digits only decide the rounding. */
   private static final int MAX_HEXADECIMAL_DIGITS = 20;
+  private static final int MAX_DECIMAL_DIGITS = 800;
 
   private final byte[] text;
   private final int start;
@@ -156,7 +157,36 @@ public final class NumberScanner {
       }
     }
     at = end;
-    return Double.parseDouble(new String(text, first, end - first, StandardCharsets.ISO_8859_1));
+    return Double.parseDouble(end - first > MAX_DECIMAL_DIGITS
+        ? shortened(first, end)
+        : new String(text, first, end - first, StandardCharsets.ISO_8859_1));
+  }
+
+  /** A short decimal number with the same rounded value. Java's parser needs three times the size of its text. */
+  private String shortened(int first, int end) {
+    var digits = new StringBuilder();
+    boolean hasRest = false;
+    long exponent = 0;
+    int i = first;
+    for (boolean hasPoint = false; i < end && (text[i] | 0x20) != 'e'; i++) {
+      if (text[i] == '.') {
+        hasPoint = true;
+      } else if (digits.length() == MAX_DECIMAL_DIGITS) {
+        hasRest |= text[i] != '0';
+        exponent += hasPoint ? 0 : 1;
+      } else {
+        if (text[i] != '0' || !digits.isEmpty()) {
+          digits.append((char) text[i]);
+        }
+        exponent -= hasPoint ? 1 : 0;
+      }
+    }
+    int sign = octet(text, i + 1) == '-' ? -1 : 1;
+    long given = 0;
+    for (; i < end; i++) {
+      given = isDigit(text[i]) ? Math.min(given * 10 + text[i] - '0', Integer.MAX_VALUE) : 0;
+    }
+    return "0" + digits + (hasRest ? ".1e" : "e") + Math.clamp(exponent + sign * given, -MAX_EXPONENT, MAX_EXPONENT);
   }
 
   private int skipDigits() {
