@@ -206,6 +206,15 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
+  void aPipelineGoesOnAfterEachReadOfAStoredScript() {
+    var unknown = "EVALSHA " + "0".repeat(40) + " 0";
+    assertThat(client.askAll("INCR between", unknown, unknown, "INCR between", unknown).stream()
+        .map(reply -> reply.split(" ", -1)[0]).toList())
+        .containsExactly(":1", "-NOSCRIPT", "-NOSCRIPT", ":2", "-NOSCRIPT");
+    node.assertNothingIsHeld();
+  }
+
+  @Test
   void aProgramHoldsNoValuesThatItDoesNotRead() {
     assertThat(client.ask("EVAL return(1) 10" + words("large", 10))).isEqualTo(":1");
     assertThat(client.ask("EVAL return(1) 100" + words("none", 100))).isEqualTo(":1");

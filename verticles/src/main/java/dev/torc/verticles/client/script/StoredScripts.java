@@ -52,6 +52,7 @@ final class StoredScripts {
   private final Requirements requirements;
   private final NodeMemory memory;
   private final Context context;
+  private final ScriptReads reads = new ScriptReads(this::fetch);
   /** Clients of EVAL send the same text again and again. Null before the first one. */
   private Bytes lastText;
   private String lastSha1;
@@ -109,15 +110,19 @@ final class StoredScripts {
     } else if (sha.size() != SHA_BYTES) {
       failed.accept(NO_SCRIPT);
     } else {
-      requests.request(read(sha), outcome -> {
-        if (outcome instanceof Outcome.Found found) {
-          text(found).ifPresentOrElse(text -> compile(text, CodeLimit.NONE, next, failed),
-              () -> failed.accept(NO_SCRIPT));
-        } else {
-          failed.accept(OutcomeReplies.error(outcome));
-        }
-      });
+      reads.read(sha, next, failed);
     }
+  }
+
+  private void fetch(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
+    cached(sha).ifPresentOrElse(next, () -> requests.request(read(sha), outcome -> {
+      if (outcome instanceof Outcome.Found found) {
+        text(found).ifPresentOrElse(text -> compile(text, CodeLimit.NONE, next, failed),
+            () -> failed.accept(NO_SCRIPT));
+      } else {
+        failed.accept(OutcomeReplies.error(outcome));
+      }
+    }));
   }
 
   void load(Bytes script, Consumer<RespValue> reply) {

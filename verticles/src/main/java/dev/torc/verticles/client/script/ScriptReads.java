@@ -1,0 +1,80 @@
+package dev.torc.verticles.client.script;
+
+import dev.torc.cluster.path.port.CommandScope;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.loop.Scopes;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+
+/**
+ * The reads of stored scripts on one event loop. Each holds a text of unknown size, so few run at once, and calls of
+ * one script share a read. A call shares only a read that starts after it, so it finds each script that was loaded.
+ */
+final class ScriptReads {
+  static final int MAX_OPEN = 2;
+
+  /** Calls one of the two consumers, once. */
+  interface Reader {
+    void read(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed);
+  }
+
+  private record Waiter(CommandScope scope, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {}
+
+  private final Reader reader;
+  private final SequencedMap<Bytes, List<Waiter>> waiting = new LinkedHashMap<>();
+  private int open;
+  private boolean isStarting;
+
+  ScriptReads(Reader reader) {
+    this.reader = reader;
+  }
+
+  void read(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
+    waiting.computeIfAbsent(sha, absent -> new ArrayList<>()).add(new Waiter(Scopes.current(), next, failed));
+    startNext();
+  }
+
+  /** A read may end at once. The loop then starts the next one, so that the stack does not grow. */
+  private void startNext() {
+    if (isStarting) {
+      return;
+    }
+    isStarting = true;
+    try {
+      while (open < MAX_OPEN && !waiting.isEmpty()) {
+        var first = waiting.pollFirstEntry();
+        open++;
+        var read = new SharedRead(first.getValue());
+        read.resume(() -> reader.read(first.getKey(), known -> read.end(it -> it.next.accept(known)),
+            error -> read.end(it -> it.failed.accept(error))));
+      }
+    } finally {
+      isStarting = false;
+    }
+  }
+
+  /** It belongs to no command, so it also ends if a client leaves. */
+  private final class SharedRead extends CommandScope {
+    private final List<Waiter> waiters;
+
+    SharedRead(List<Waiter> waiters) {
+      super(Scopes.ofThread());
+      this.waiters = waiters;
+    }
+
+    @Override
+    public void onFault(Throwable fault) {
+      end(it -> it.scope.onFault(fault));
+    }
+
+    void end(Consumer<Waiter> answer) {
+      open--;
+      waiters.forEach(it -> it.scope.resume(() -> answer.accept(it)));
+      startNext();
+    }
+  }
+}

@@ -1,0 +1,56 @@
+package dev.torc.verticles.client.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ScriptReadsTest {
+  private final Deque<Consumer<RespValue>> open = new ArrayDeque<>();
+  private final List<RespValue> answers = new ArrayList<>();
+  private boolean refusesAtOnce;
+  private final ScriptReads reads = new ScriptReads((sha, next, failed) -> {
+    if (refusesAtOnce) {
+      failed.accept(RespValue.ZERO);
+    } else {
+      open.add(failed);
+    }
+  });
+
+  @Test
+  void callsOfOneScriptShareOnlyAReadThatStartsAfterThem() {
+    IntStream.range(0, 500).forEach(i -> reads.read(Bytes.of("a"), known -> {}, answers::add));
+    open.removeFirst().accept(RespValue.ZERO);
+    assertThat(answers).hasSize(1);
+    IntStream.range(0, ScriptReads.MAX_OPEN).forEach(i -> open.removeFirst().accept(RespValue.ZERO));
+    assertThat(answers).hasSize(500);
+    assertThat(open).isEmpty();
+  }
+
+  @Test
+  void aReadThatThrowsLeavesItsPlaceToTheNext() {
+    var begun = new ArrayList<Bytes>();
+    var faulty = new ScriptReads((sha, next, failed) -> {
+      begun.add(sha);
+      throw new IllegalStateException("a fault of the test");
+    });
+    IntStream.rangeClosed(0, ScriptReads.MAX_OPEN).forEach(i -> faulty.read(Bytes.of("a"), known -> {}, answers::add));
+    assertThat(begun).hasSize(ScriptReads.MAX_OPEN + 1);
+  }
+
+  @Test
+  void fewReadsRunAtOnceAndEachCallIsAnswered() {
+    IntStream.range(0, 50_000).forEach(i -> reads.read(Bytes.of("s" + i), known -> {}, answers::add));
+    assertThat(open).hasSize(ScriptReads.MAX_OPEN);
+    refusesAtOnce = true;
+    open.forEach(failed -> failed.accept(RespValue.ZERO));
+    assertThat(answers).hasSize(50_000);
+  }
+}
