@@ -262,7 +262,10 @@ public final class Agreement {
   private void decideAlone(long id, ForcedTopology.Loss loss, List<TopologyEffect> effects) {
     var emptied = topology.council().stream().filter(seat -> seat.number() != Seat.UNKNOWN).map(Seat::node)
         .filter(voteless::contains).toList();
-    var recovery = ForcedTopology.of(topology, loss.withEmptied(emptied), new Seat(self, votes.seat()));
+    // A member that was removed or replaced before may still own slots.
+    var dead = topology.members().stream().filter(TopologyMember::isDead).map(TopologyMember::id)
+        .filter(node -> !node.equals(self) && !isLive(node)).toList();
+    var recovery = ForcedTopology.of(topology, loss.withLost(dead).withEmptied(emptied), new Seat(self, votes.seat()));
     follow(recovery.topology(), effects);
     recovery.topology().members().stream().map(TopologyMember::id).filter(node -> !node.equals(self))
         .forEach(node -> effects.add(new Send(node, new Chosen(recovery.topology()))));

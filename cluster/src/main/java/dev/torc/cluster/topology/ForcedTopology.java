@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * nodes must be off. The surviving owners of each slot keep it, and the slots then move as usual.
  *
  * <p>
- * A majority of the survivors may lack a write that another node still holds. Unless such a slot is in doubt, its lost
+ * Half of the survivors may lack a write that another node still holds. Unless such a slot is in doubt, its lost
  * owners stay in its list until it has moved, as after the removal of a dead node.
  *
  * @param topology the new one
@@ -37,6 +37,10 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
    * @param counts each N that keys may have; 0 for that of the cluster
    */
   public record Loss(List<NodeId> lost, List<NodeId> emptied, List<Integer> counts) {
+    Loss withLost(List<NodeId> more) {
+      return new Loss(Stream.concat(lost.stream(), more.stream()).toList(), emptied, counts);
+    }
+
     Loss withEmptied(List<NodeId> more) {
       return new Loss(lost, Stream.concat(emptied.stream(), more.stream()).toList(), counts);
     }
@@ -47,14 +51,17 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
               .size());
     }
 
-    /** Whether, for each N, each majority of the next owners has an intact node of each earlier majority. */
+    /**
+     * Whether, for each N, the intact nodes of each earlier majority are a majority of the next owners. Half of them is
+     * too few, because a new owner may copy from the other half.
+     */
     private boolean keepsMajorities(Holders before, Holders next) {
       return counts.stream().filter(count -> !before.hasSameNodes(next, count)).allMatch(count -> {
         var earlier = before.first(count);
         var later = next.first(count);
         long gone = earlier.stream().filter(node -> !later.contains(node) || emptied.contains(node)).count();
         long withWrite = earlier.size() / 2 + 1 - gone;
-        return 2 * withWrite >= later.size();
+        return 2 * withWrite > later.size();
       });
     }
   }

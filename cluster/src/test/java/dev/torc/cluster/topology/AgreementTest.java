@@ -11,6 +11,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.AgreementSimulation.Mutant;
 import java.util.ArrayList;
@@ -100,6 +101,17 @@ class AgreementTest {
   @Test
   void aRecoveryCountsTheSlotsOfMembersThatHaveLostTheirDisks() {
     assertThat(recoveredBy(1, council(List.of(2L, 3L)))).containsExactly(new TopologyEffect.Recovered(7, Slot.COUNT));
+  }
+
+  @Test
+  void aRecoveryCountsAnOwnerThatWasRemovedBeforeAsLost() {
+    var self = new NodeId(1);
+    var removed = new OperatorChange.Stand(new NodeId(3), Standing.DEAD).on(council(List.of()).get(self).topology());
+    var survivor = new Agreement(self, removed.orElseThrow(), AcceptorState.none(Seat.ofFounder(self).number()),
+        new SplittableRandom(1));
+    var loss = new ForcedTopology.Loss(List.of(new NodeId(2)), List.of(), List.of(0));
+
+    assertThat(survivor.recover(7, loss, 0, new Moment(0, 0))).contains(new TopologyEffect.Recovered(7, Slot.COUNT));
   }
 
   @Test

@@ -40,7 +40,7 @@ class ForcedTopologyTest {
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       var before = present.owners().of(slot).first(0);
       var left = before.stream().filter(id -> id.value() > 2).toList();
-      assertThat(topology.owners().of(slot).first(0)).isEqualTo(left);
+      assertThat(topology.owners().of(slot).first(0)).isEqualTo(left.size() == 1 ? left : before);
     }
     var end = settled(topology);
     assertThat(end.members()).hasSize(3);
@@ -66,7 +66,7 @@ class ForcedTopologyTest {
   }
 
   @Test
-  void outsideTheDoubtEachMajorityOfEachNMeetsEachEarlierOne() {
+  void outsideTheDoubtEachHalfOfTheOwnersMeetsEachEarlierMajority() {
     var lost = List.of(node(1), node(2));
     for (int replicas : List.of(2, 3, 5)) {
       var present = cluster(6, replicas);
@@ -83,7 +83,7 @@ class ForcedTopologyTest {
   private static boolean mayMiss(List<NodeId> before, List<NodeId> after, List<NodeId> lost) {
     var alive = after.stream().filter(id -> !lost.contains(id)).toList();
     var withWrite = alive.stream().filter(before::contains).skip((before.size() - 1) / 2).toList();
-    return withWrite.isEmpty() || alive.size() - withWrite.size() > after.size() / 2;
+    return withWrite.isEmpty() || 2 * (alive.size() - withWrite.size()) >= after.size();
   }
 
   @Test
