@@ -250,12 +250,15 @@ public final class Agreement {
 
   /**
    * Whether a majority of the council may vote, as far as this node knows. A member may not if it is down, or if its
-   * disk was replaced before the others could give it a new seat.
+   * disk was replaced before the others could give it a new seat. A majority of the next council must be up as well.
+   * After a recovery that named too few lost nodes, it may be down for good.
    */
   private boolean canDecide() {
     long votes = topology.council().stream().map(Seat::node)
         .filter(node -> (node.equals(self) || isLive(node)) && !voteless.contains(node)).count();
-    return 2 * votes > topology.council().size();
+    var next = Council.of(topology.members(), topology.council(), node -> node.equals(self) || isLive(node));
+    long up = next.stream().filter(node -> node.equals(self) || isLive(node)).count();
+    return 2 * votes > topology.council().size() && 2 * up > next.size();
   }
 
   /** All members get the topology that this node makes. */

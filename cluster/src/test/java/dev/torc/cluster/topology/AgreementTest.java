@@ -115,6 +115,17 @@ class AgreementTest {
   }
 
   @Test
+  void aRecoveryThatNamedTooFewNodesCanBeRepeated() {
+    var self = new NodeId(1);
+    var survivor = new Agreement(self, TopologyExamples.cluster(5, 5),
+        AcceptorState.none(Seat.ofFounder(self).number()), new SplittableRandom(1));
+    survivor.recover(6, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), 0, new Moment(0, 0));
+    var loss = new ForcedTopology.Loss(LongStream.of(2, 3, 4, 5).mapToObj(NodeId::new).toList(), List.of(), List.of(0));
+
+    assertThat(survivor.recover(7, loss, 0, new Moment(0, 0))).contains(new TopologyEffect.Recovered(7, Slot.COUNT));
+  }
+
+  @Test
   void aRollCallFindsTheMembersThatHaveLostTheirVotes() {
     assertThat(rollCall(council(List.of(2L)), 3).trouble(AgreementTest::name)).isEmpty();
     assertThat(rollCall(council(List.of(2L, 3L)), 3).trouble(AgreementTest::name)).get().asString()

@@ -6,11 +6,14 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.recovery.LossWatch;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Vertx;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,14 +53,20 @@ public final class LossCommand {
   /**
    * A change that gives up data accepts the loss of the slots that have no proof under its topology. The node needs a
    * moment to find them. If it misses one, that slot waits for the operator's command.
+   *
+   * @param answer gets the description of the accepted loss, if there is one
    */
-  void acceptAfterChange(RespValue answer, Consumer<RespValue> reply) {
+  void acceptAfterChange(Function<Optional<String>, RespValue> answer, Consumer<RespValue> reply) {
     var view = node.view();
     if (view.ringMembers().stream().noneMatch(it -> view.fitness(it).has(Fitness.Trouble.CATCHING_UP))) {
-      reply.accept(answer);
+      reply.accept(answer.apply(Optional.empty()));
       return;
     }
-    Consumer<Long> accept = Scopes.nextStep(timer -> run(true, accepted -> reply.accept(answer)));
+    Consumer<Long> accept = Scopes.nextStep(timer -> {
+      var loss = Optional.of(node.upkeep().proof()).filter(ProofState::hasUnproven)
+          .map(proof -> proof.loss(node.view()::name));
+      run(true, accepted -> reply.accept(answer.apply(loss)));
+    });
     vertx.setTimer(LossWatch.KNOWN_MILLIS, accept::accept);
   }
 }

@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.fitness.StopCheck;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Placement;
@@ -121,13 +122,18 @@ public final class TopologyCommands {
   private RespValue reply(TopologyRequest.Result result, String remedy) {
     return switch (result) {
       case TopologyRequest.Result.Made made -> RespValue.OK;
-      case TopologyRequest.Result.Recovered recovered ->
-        RespValue.bulk(recovered.slotsInDoubt() + " of 16384 slots may have lost writes");
+      case TopologyRequest.Result.Recovered recovered -> recovery(recovered.slotsInDoubt(), Optional.empty());
       case TopologyRequest.Result.Refused refused ->
         ErrorCode.ERR.error(refused.why() + remedy);
       case TopologyRequest.Result.Unanswered none ->
         ErrorCode.UNCERTAIN.error(shared.whyUnanswered("the change"));
     };
+  }
+
+  /** Only a lost vote shows an empty disk to a recovery. So the accepted loss may have further slots. */
+  static RespValue recovery(int slotsInDoubt, Optional<String> accepted) {
+    return RespValue.bulk(slotsInDoubt + " of 16384 slots may have lost writes"
+        + accepted.filter(it -> slotsInDoubt < Slot.COUNT).map(it -> ". This loss is accepted too: " + it).orElse(""));
   }
 
   private void make(OperatorChange change, boolean isForced, Consumer<RespValue> reply) {
@@ -141,7 +147,9 @@ public final class TopologyCommands {
   private void conclude(TopologyRequest.Result result, boolean acceptsLoss, String remedy, Consumer<RespValue> reply) {
     if (acceptsLoss
         && (result instanceof TopologyRequest.Result.Made || result instanceof TopologyRequest.Result.Recovered)) {
-      loss.acceptAfterChange(reply(result, remedy), reply);
+      loss.acceptAfterChange(accepted -> result instanceof TopologyRequest.Result.Recovered recovered
+          ? recovery(recovered.slotsInDoubt(), accepted)
+          : RespValue.OK, reply);
     } else {
       reply.accept(reply(result, remedy));
     }

@@ -2,9 +2,11 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -32,6 +34,14 @@ class TopologyCommandsTest extends SharedNode {
   void aNodeThatIsUpIsNeitherRemovedNorLost() {
     assertThat(client.ask("KV.TOPOLOGY REMOVE n1")).startsWith("-ERR n1 is up");
     assertThat(client.ask("KV.TOPOLOGY RECOVER n1")).startsWith("-ERR n1 is up").doesNotContain("FORCE");
+  }
+
+  @Test
+  void aRecoveryNamesTheAcceptedLossUnlessItCountsAllSlots() {
+    assertThat(TopologyCommands.recovery(7, Optional.of("9 slots")))
+        .isEqualTo(RespValue.bulk("7 of 16384 slots may have lost writes. This loss is accepted too: 9 slots"));
+    assertThat(TopologyCommands.recovery(16_384, Optional.of("9 slots")))
+        .isEqualTo(RespValue.bulk("16384 of 16384 slots may have lost writes"));
   }
 
   @Test
