@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * nodes must be off. The surviving owners of each slot keep it, and the slots then move as usual.
  *
  * <p>
- * Half of the survivors may lack a write that another node still holds. Unless such a slot is in doubt, its lost
- * owners stay in its list until it has moved, as after the removal of a dead node.
+ * Half of the survivors may lack a write that another node still holds. Unless such a slot is in doubt, its lost owners
+ * stay in its list until it has moved, as after the removal of a dead node.
  *
  * @param topology the new one
  * @param slotsInDoubt how many slots have lost the data of a majority of their owners, for some N, so that acknowledged

@@ -11,14 +11,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Plain writes with an expiry race with a batch that creates a collection, through replicas and through other nodes. */
+/**
+ * Plain writes with an expiry race with a batch that creates a collection, through replicas and through other nodes.
+ */
 class SetBesideCreationTest {
   private static final int NODES = 4;
   private static final int EXPIRY_MILLIS = 5_000;
   private static final List<String> CREATIONS = List.of("SADD %s m", "HSET %s f v", "RPUSH %s i", "ZADD %s 1 m");
 
   @ParameterizedTest
-  @CsvSource({ "1, 1", "2, 2", "3, 3"})
+  @CsvSource({"1, 1", "2, 2", "3, 3"})
   void aReplacedCollectionDoesNotReturnWhenTheValueExpires(long seed, int writers) {
     var keys = IntStream.range(0, TestSize.of(70, 300)).mapToObj(i -> "{a}" + i).toArray(String[]::new);
     var schedule = new Schedule();
