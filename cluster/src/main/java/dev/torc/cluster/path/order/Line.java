@@ -81,6 +81,7 @@ public final class Line extends CommandScope {
     private Consumer<Outcome> onError;
     /** Null unless it waits for the programs of earlier commands. */
     private Action deferredStep;
+    private Action release = () -> {};
     private boolean isSent;
     private boolean goesAlone;
     private boolean hasLeft;
@@ -112,6 +113,15 @@ public final class Line extends CommandScope {
       schedule();
     }
 
+    /** Releases what the command holds when it leaves, in whichever way. A place has one such action. */
+    public void atLeave(Action action) {
+      if (hasLeft) {
+        action.run();
+      } else {
+        release = action;
+      }
+    }
+
     /** The command gets a request of its own, with this id. */
     void identify(RequestId id) {
       by = by.withRequestId(id);
@@ -132,6 +142,7 @@ public final class Line extends CommandScope {
     public void leave(Action nextStep) {
       if (!hasLeft) {
         hasLeft = true;
+        release.run();
         command.resume(nextStep);
         schedule();
       }

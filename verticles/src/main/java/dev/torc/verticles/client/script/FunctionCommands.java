@@ -52,6 +52,7 @@ final class FunctionCommands {
   private final Requirements requirements;
   private final Context context;
   private final int maxBytes;
+  private final ScriptReads<StoredRecord> reads = new ScriptReads<>((name, next, failed) -> fetch(next, failed));
 
   /**
    * @param context the event loop
@@ -124,6 +125,10 @@ final class FunctionCommands {
 
   /** @param next gets the record when this node knows its libraries */
   private void refresh(Consumer<RespValue> failed, Consumer<StoredRecord> next) {
+    reads.read(RECORD.bytes(), next, failed);
+  }
+
+  private void fetch(Consumer<StoredRecord> next, Consumer<RespValue> failed) {
     long read = functions.nextRead();
     requests.request(requirements.read(RECORD, Level.QUORUM, Selected.NONE), outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {

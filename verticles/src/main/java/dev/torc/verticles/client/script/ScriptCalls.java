@@ -19,13 +19,15 @@ import java.util.function.Consumer;
 final class ScriptCalls {
   private final StoredScripts scripts;
   private final FunctionCommands functions;
+  private final HeldTexts texts;
 
   /** @param text of the script or the library, for an executor that lacks it */
   record Found(Program.Call call, Bytes text) {}
 
-  ScriptCalls(StoredScripts scripts, FunctionCommands functions) {
+  ScriptCalls(StoredScripts scripts, FunctionCommands functions, HeldTexts texts) {
     this.scripts = scripts;
     this.functions = functions;
+    this.texts = texts;
   }
 
   /**
@@ -43,6 +45,13 @@ final class ScriptCalls {
               found.library().text())),
           failed);
       default -> throw new IllegalArgumentException("it runs no script: " + command);
+    }
+  }
+
+  /** Counts the text of EVALSHA until the command leaves its line. Call it at most once for a place. */
+  void hold(Command command, Found found, Line.Place place) {
+    if (command instanceof ScriptCommand.Eval eval && eval.isSha()) {
+      place.atLeave(texts.hold(found.text()));
     }
   }
 

@@ -44,7 +44,7 @@ public final class ScriptCommands {
     this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, node.requirements(),
         context,
         node.config().client().maxBulkBytes());
-    this.calls = new ScriptCalls(scripts, functions);
+    this.calls = new ScriptCalls(scripts, functions, new HeldTexts(node.memory()));
     this.transactions = new Transactions(others, keys, calls);
   }
 
@@ -80,6 +80,7 @@ public final class ScriptCommands {
       return;
     }
     keys.lines().enter(connection, by, reply, place -> calls.find(command, place, found -> {
+      calls.hold(command, found, place);
       var call = found.call();
       place.send(keys.work(call, declared, Map.of(call.sha1(), found.text()), call.isReadOnly(), by), result -> {
         ScriptCalls.logDenials(result, connection, by);

@@ -11,30 +11,30 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 
 /**
- * The reads of stored scripts on one event loop. Each holds a text of unknown size, so few run at once, and calls of
- * one script share a read. A call shares only a read that starts after it, so it finds each script that was loaded.
+ * The reads of stored code on one event loop. Each holds a text of unknown size, so few run at once, and calls of one
+ * name share a read. A call shares only a read that starts after it, so it finds all code that was loaded.
  */
-final class ScriptReads {
+final class ScriptReads<T> {
   static final int MAX_OPEN = 2;
 
   /** Calls one of the two consumers, once. */
-  interface Reader {
-    void read(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed);
+  interface Reader<T> {
+    void read(Bytes name, Consumer<T> next, Consumer<RespValue> failed);
   }
 
-  private record Waiter(CommandScope scope, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {}
+  private record Waiter<T>(CommandScope scope, Consumer<T> next, Consumer<RespValue> failed) {}
 
-  private final Reader reader;
-  private final SequencedMap<Bytes, List<Waiter>> waiting = new LinkedHashMap<>();
+  private final Reader<T> reader;
+  private final SequencedMap<Bytes, List<Waiter<T>>> waiting = new LinkedHashMap<>();
   private int open;
   private boolean isStarting;
 
-  ScriptReads(Reader reader) {
+  ScriptReads(Reader<T> reader) {
     this.reader = reader;
   }
 
-  void read(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
-    waiting.computeIfAbsent(sha, absent -> new ArrayList<>()).add(new Waiter(Scopes.current(), next, failed));
+  void read(Bytes name, Consumer<T> next, Consumer<RespValue> failed) {
+    waiting.computeIfAbsent(name, absent -> new ArrayList<>()).add(new Waiter<>(Scopes.current(), next, failed));
     startNext();
   }
 
@@ -59,9 +59,9 @@ final class ScriptReads {
 
   /** It belongs to no command, so it also ends if a client leaves. */
   private final class SharedRead extends CommandScope {
-    private final List<Waiter> waiters;
+    private final List<Waiter<T>> waiters;
 
-    SharedRead(List<Waiter> waiters) {
+    SharedRead(List<Waiter<T>> waiters) {
       super(Scopes.ofThread());
       this.waiters = waiters;
     }
@@ -71,7 +71,7 @@ final class ScriptReads {
       end(it -> it.scope.onFault(fault));
     }
 
-    void end(Consumer<Waiter> answer) {
+    void end(Consumer<Waiter<T>> answer) {
       open--;
       waiters.forEach(it -> it.scope.resume(() -> answer.accept(it)));
       startNext();

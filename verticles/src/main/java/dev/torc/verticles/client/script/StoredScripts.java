@@ -52,7 +52,7 @@ final class StoredScripts {
   private final Requirements requirements;
   private final NodeMemory memory;
   private final Context context;
-  private final ScriptReads reads = new ScriptReads(this::fetch);
+  private final ScriptReads<Scripts.Known> reads = new ScriptReads<>(this::fetch);
   /** Clients of EVAL send the same text again and again. Null before the first one. */
   private Bytes lastText;
   private String lastSha1;

@@ -202,10 +202,12 @@ final class Transactions {
       next.run();
     }
 
-    /** The cache may drop a text of EVALSHA. The first one is not charged, so that any stored script can run. */
+    /** The cache may drop a text of EVALSHA. The first one counts as that of a single call does. */
     private void keepText(Command command, ScriptCalls.Found found) {
-      boolean isNew = texts.put(found.call().sha1(), found.text()) == null;
-      if (isNew && texts.size() > 1 && command instanceof ScriptCommand.Eval eval && eval.isSha()) {
+      boolean isNew = texts.putIfAbsent(found.call().sha1(), found.text()) == null;
+      if (isNew && texts.size() == 1) {
+        calls.hold(command, found, place);
+      } else if (isNew && command instanceof ScriptCommand.Eval eval && eval.isSha()) {
         by.memory().charge(found.text().size());
       }
     }

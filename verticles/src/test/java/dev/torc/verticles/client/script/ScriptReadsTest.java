@@ -2,12 +2,19 @@ package dev.torc.verticles.client.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
+import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -16,7 +23,7 @@ class ScriptReadsTest {
   private final Deque<Consumer<RespValue>> open = new ArrayDeque<>();
   private final List<RespValue> answers = new ArrayList<>();
   private boolean refusesAtOnce;
-  private final ScriptReads reads = new ScriptReads((sha, next, failed) -> {
+  private final ScriptReads<Bytes> reads = new ScriptReads<>((sha, next, failed) -> {
     if (refusesAtOnce) {
       failed.accept(RespValue.ZERO);
     } else {
@@ -35,9 +42,23 @@ class ScriptReadsTest {
   }
 
   @Test
+  void callsOfUnknownFunctionsShareTheReadsOfTheLibraries() {
+    var sent = new ArrayList<Object>();
+    var requests = (Requests) Proxy.newProxyInstance(Requests.class.getClassLoader(), new Class<?>[] {Requests.class},
+        (proxy, method, arguments) -> sent.add(arguments[0]));
+    var commands = new FunctionCommands(new Functions(1 << 20), new ScriptThreads(1), requests,
+        new Requirements(Level.QUORUM, Level.QUORUM, 60_000, () -> PolicyTable.EMPTY), null, 1 << 20);
+    var call = new FunctionCommand.Call(Bytes.of("f"), false, List.of(), List.of(), Optional.empty());
+
+    IntStream.range(0, 500).forEach(i -> commands.find(call, found -> {}, answers::add));
+
+    assertThat(sent).hasSize(ScriptReads.MAX_OPEN);
+  }
+
+  @Test
   void aReadThatThrowsLeavesItsPlaceToTheNext() {
     var begun = new ArrayList<Bytes>();
-    var faulty = new ScriptReads((sha, next, failed) -> {
+    var faulty = new ScriptReads<Bytes>((sha, next, failed) -> {
       begun.add(sha);
       throw new IllegalStateException("a fault of the test");
     });
