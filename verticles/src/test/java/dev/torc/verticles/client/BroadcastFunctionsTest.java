@@ -35,6 +35,24 @@ class BroadcastFunctionsTest {
   }
 
   @Test
+  void theChangesOfOneEventLoopTakeTurnsAlsoAfterAnError() {
+    try (var node = OneNode.start(directory, Map.of("event-loops", "1"))) {
+      var clients = Stream.generate(() -> node.connect()).limit(60).toList();
+      try {
+        for (int i = 0; i < clients.size(); i++) {
+          clients.get(i).sendRaw("FUNCTION DELETE missing\r\nFUNCTION LOAD \"#!lua name=app" + i
+              + "\\nredis.register_function('f" + i + "', function() end)\"\r\n");
+        }
+        for (int i = 0; i < clients.size(); i++) {
+          assertThat(clients.get(i).read(2)).containsExactly("-ERR Library not found", "'app" + i + "'");
+        }
+      } finally {
+        clients.forEach(RespClient::close);
+      }
+    }
+  }
+
+  @Test
   void aClusterClientMayRepeatAChangeForEachNode() {
     int port = OneNode.freePorts(1)[0];
     try (var node = OneNode.start(directory, Map.of("client.cluster-port", "" + port));

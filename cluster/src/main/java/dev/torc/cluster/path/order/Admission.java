@@ -31,6 +31,8 @@ public final class Admission {
   private static final int BYTES_OF_A_REQUEST = 4 << 10;
   private static final int LARGE_BYTES = 16 << 10;
   private static final int LARGE_REQUESTS = 256;
+  /** For {@link Kind#SCRIPT_WITH_TEXT}, with the requests that wait for locks. The last one may exceed it. */
+  private static final long MAX_TEXT_BYTES = 8 << 20;
   /** After so many timeouts, a window gives up the room that it has not used. */
   private static final int TIMEOUTS_OF_USE = 5;
   /** A window doubles no faster, so that a queue shows before the window is wide. */
@@ -43,7 +45,9 @@ public final class Admission {
     ORDERED(64, 4),
     SCRIPT(8, 4),
     /** Large values, or many keys. They have their own window, so that small requests pass them. */
-    LARGE(256, 8);
+    LARGE(256, 8),
+    /** Each holds its own copy of the code that it calls. No budget of a client counts that copy. */
+    SCRIPT_WITH_TEXT(8, 4);
 
     /** What a cold node completes in time. A window keeps at least a quarter of it. */
     private final int firstWindow;
@@ -95,7 +99,8 @@ public final class Admission {
    * @param bytes that it writes, or is known to read
    */
   public Ticket admit(Kind kind, int count, long bytes, Action turn) {
-    boolean isLarge = kind != Kind.SCRIPT && (bytes > LARGE_BYTES || count > LARGE_REQUESTS);
+    boolean isLarge = kind != Kind.SCRIPT && kind != Kind.SCRIPT_WITH_TEXT
+        && (bytes > LARGE_BYTES || count > LARGE_REQUESTS);
     var window = windows.get((isLarge ? Kind.LARGE : kind).ordinal());
     boolean isNext = window.equals(inTurn) || (window.turns.isEmpty() && requests + waiting < maxRequests);
     if (isNext && hasRoom(window)) {
@@ -116,7 +121,8 @@ public final class Admission {
   }
 
   private boolean hasRoom(Window window) {
-    return window.load() < window.size && requests < maxRequests && held < Math.max(maxRequests, MIN_HELD);
+    return window.load() < window.size && requests < maxRequests && held < Math.max(maxRequests, MIN_HELD)
+        && window.heldBytes < window.maxHeldBytes;
   }
 
   /** No turn begins within an answer, and the room of all answers of the loop's turn is given at once. */
@@ -167,6 +173,7 @@ public final class Admission {
   public final class Ticket {
     private final Window window;
     private final int count;
+    private final long bytes;
     private final long weight;
     /** Later than the admission, by a quarter of the time that the request gets for its size. */
     private final long startNanos;
@@ -180,10 +187,12 @@ public final class Admission {
     private Ticket(Window window, int count, long bytes) {
       this.window = window;
       this.count = count;
+      this.bytes = bytes;
       this.weight = Math.clamp((long) window.size / 2, 1, count + bytes / BYTES_OF_A_REQUEST);
       this.startNanos = loop.nanos() + ByteTime.millis(bytes) * NANOS_OF_MILLI / 4;
       this.answeredBefore = window.answered;
       held += count;
+      window.heldBytes += bytes;
       window.add(this);
     }
 
@@ -210,6 +219,7 @@ public final class Admission {
       }
       hasEnded = true;
       held -= count;
+      window.heldBytes -= bytes;
       if (counts) {
         window.remove(this);
       } else {
@@ -230,6 +240,8 @@ public final class Admission {
     private final int firstSize;
     private final int minSize;
     private final double queueNanos;
+    private final long maxHeldBytes;
+    private long heldBytes;
     private double size;
     private long used;
     /** The sum of the weights of all answers. */
@@ -247,6 +259,7 @@ public final class Admission {
       this.firstSize = kind.firstWindow;
       this.minSize = firstSize / 4;
       this.size = firstSize;
+      this.maxHeldBytes = kind == Kind.SCRIPT_WITH_TEXT ? MAX_TEXT_BYTES : Long.MAX_VALUE;
       this.queueNanos = (double) timeoutNanos / kind.queuesOfATimeout;
     }
 

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -43,6 +44,8 @@ public final class Line extends CommandScope {
   private static final int MOST_COMMANDS = 128;
   private static final long MOST_BYTES = 1 << 20;
   private static final int MOST_VOTERS = 16;
+  /** The number of open requests bounds the copies of shorter texts. */
+  private static final long MIN_COUNTED_TEXT_BYTES = 1 << 10;
   /** For the admission, so many commands that share a request cost as much as one that is alone. */
   private static final int COMMANDS_OF_A_REQUEST = 8;
   /** A reply waits no longer for blocked clients, because one that reads no replies does not try. */
@@ -237,11 +240,25 @@ public final class Line extends CommandScope {
       bytes += place.work.bytes();
       hasScript |= place.work.usesAnyKey();
     }
-    ticket = sender.admission.admit(hasScript ? Admission.Kind.SCRIPT : Admission.Kind.ORDERED,
-        Math.ceilDiv(next.size(), COMMANDS_OF_A_REQUEST), bytes, send);
+    var kind = hasScript ? Admission.Kind.SCRIPT : Admission.Kind.ORDERED;
+    long textBytes = sendsTexts && hasScript ? texts(next).values().stream().mapToLong(Bytes::size).sum() : 0;
+    if (textBytes >= MIN_COUNTED_TEXT_BYTES) {
+      kind = Admission.Kind.SCRIPT_WITH_TEXT;
+      bytes += textBytes;
+    }
+    ticket = sender.admission.admit(kind, Math.ceilDiv(next.size(), COMMANDS_OF_A_REQUEST), bytes, send);
     if (ticket != null) {
       send(next);
     }
+  }
+
+  /** The code that a request of these commands carries. */
+  private Map<String, Bytes> texts(List<Place> sent) {
+    var texts = new TreeMap<String, Bytes>();
+    if (sendsTexts) {
+      sent.forEach(place -> texts.putAll(place.work.texts()));
+    }
+    return texts;
   }
 
   private void endTicket() {
@@ -290,7 +307,6 @@ public final class Line extends CommandScope {
   private void send(List<Place> sent) {
     var programs = new ArrayList<Program>(sent.size());
     var keys = new LinkedHashSet<Key>();
-    var texts = new TreeMap<String, Bytes>();
     boolean onlyReads = true;
     boolean usesAnyKey = false;
     var levels = ChosenLevels.MAJORITY;
@@ -302,15 +318,12 @@ public final class Line extends CommandScope {
       onlyReads &= place.work.onlyReads();
       usesAnyKey |= place.work.usesAnyKey();
       levels = levels.and(place.work.levels());
-      if (sendsTexts) {
-        texts.putAll(place.work.texts());
-      }
     }
 
     var by = sent.getFirst().by;
     readers = onlyReads ? List.of() : remoteReaders(keys, by);
     var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
-        sender.requests.requirements().policies().events(), programs, texts,
+        sender.requests.requirements().policies().events(), programs, texts(sent),
         sent.size() > 1 ? awaited(keys) : List.of(),
         readers.stream().map(StreamReaders.Remote::name).distinct().toList());
     sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),

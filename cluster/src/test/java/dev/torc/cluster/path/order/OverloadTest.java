@@ -101,6 +101,19 @@ class OverloadTest {
   }
 
   @Test
+  void copiesOfCodeHaveALimitAlsoWhileTheirRequestsWaitForALock() {
+    var connections = start(100, admission, Kind.SCRIPT_WITH_TEXT, 1 << 20, () -> MILLIS);
+    connections.forEach(it -> it.waitsForLock = true);
+    kernel.runUntil(MILLIS / 2);
+    assertThat(admission.admit(Kind.SCRIPT, 1, 0, () -> {})).isNotNull();
+
+    kernel.runUntil(2 * MILLIS - 1);
+    assertThat(connections.stream().mapToLong(it -> it.answers).sum()).isEqualTo(8);
+    kernel.runUntil(3 * MILLIS - 1);
+    assertThat(connections.stream().mapToLong(it -> it.answers).sum()).isEqualTo(16);
+  }
+
+  @Test
   void ticketsThatWereGivenBackLeaveRoomForTheLinesOfTheirCommands() {
     for (int i = 0; i <= Admission.MIN_HELD / 1_000; i++) {
       admission.admit(Kind.PLAIN, 1_000, 0, () -> {}).giveBack();

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.requirement.Requirements;
@@ -24,8 +25,11 @@ import dev.torc.script.FunctionLibrary;
 import dev.torc.script.ScriptException;
 import dev.torc.script.code.CodeLimit;
 import dev.torc.script.host.ScriptFlag;
+import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -53,6 +57,8 @@ final class FunctionCommands {
   private final Context context;
   private final int maxBytes;
   private final ScriptReads<StoredRecord> reads = new ScriptReads<>((name, next, failed) -> fetch(next, failed));
+  /** Only the first one runs, because a change holds copies of all libraries. */
+  private final Deque<Change> changes = new ArrayDeque<>();
 
   /**
    * @param context the event loop
@@ -153,7 +159,10 @@ final class FunctionCommands {
   }
 
   private void change(UnaryOperator<FunctionLibraries> edit, Supplier<RespValue> done, Consumer<RespValue> reply) {
-    change(edit, done, reply, MOST_ATTEMPTS);
+    changes.add(new Change(answer -> change(edit, done, answer, MOST_ATTEMPTS), reply));
+    if (changes.size() == 1) {
+      changes.getFirst().start();
+    }
   }
 
   /** Another event loop may have learnt other libraries since the read. The edit needs those of its version. */
@@ -202,6 +211,36 @@ final class FunctionCommands {
         again.run();
       }
     });
+  }
+
+  /** Its steps run in its own scope, so the next change also starts after an exception. */
+  private final class Change extends CommandScope {
+    private final CommandScope command = Scopes.current();
+    private final Consumer<Consumer<RespValue>> work;
+    private final Consumer<RespValue> reply;
+
+    Change(Consumer<Consumer<RespValue>> work, Consumer<RespValue> reply) {
+      super(Scopes.ofThread());
+      this.work = work;
+      this.reply = reply;
+    }
+
+    void start() {
+      resume(() -> work.accept(answer -> end(() -> reply.accept(answer))));
+    }
+
+    @Override
+    public void onFault(Throwable fault) {
+      end(() -> command.onFault(fault));
+    }
+
+    /** A change may end at once. So the next one starts in a new task, and the stack does not grow. */
+    private void end(Runnable answer) {
+      if (changes.remove(this) && !changes.isEmpty()) {
+        context.runOnContext(nothing -> changes.getFirst().start());
+      }
+      command.resume(answer::run);
+    }
   }
 
   // ---- libraries
