@@ -84,7 +84,7 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
       boolean isInDoubt = loss.hasMajorityOf(before);
       inDoubt += isInDoubt ? 1 : 0;
       if (isInDoubt || loss.keepsMajorities(before, left)) {
-        owners.put(slot, left.isNone() ? target.of(slot) : left);
+        owners.put(slot, left.isNone() ? newOwners(target.of(slot), seat) : left);
       }
       if (!present.moving().of(slot).isNone()) {
         moving.put(slot, Holders.NONE);
@@ -96,5 +96,10 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
     }
     var jumped = next.without(members, present.epoch() + AHEAD);
     return new ForcedTopology(jumped.withSlots(owners, moving, changed).withCouncil(List.of(seat)), inDoubt);
+  }
+
+  /** Each slot needs an owner, also if all survivors were to give their slots away. */
+  private static Holders newOwners(Holders wanted, Seat seat) {
+    return wanted.isNone() ? new Holders(List.of(seat.node()), wanted.replicas()) : wanted;
   }
 }

@@ -10,6 +10,7 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember.Standing;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -92,5 +93,14 @@ class ForcedTopologyTest {
     var moving = TopologyExamples.moved(joining);
     assertThat(moving.slotsMoving()).isPositive();
     assertThat(recovery(moving, 3, 1, 2).topology().slotsMoving()).isZero();
+  }
+
+  @Test
+  void eachSlotHasAnOwnerAlthoughNoSurvivorIsToHoldSlots() {
+    var leaving = new OperatorChange.Stand(node(2), Standing.OUT).on(cluster(2, 1)).orElseThrow();
+    var owners = settled(recovery(leaving, 2, 1).topology()).owners();
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      assertThat(owners.of(slot).first(0)).containsExactly(node(2));
+    }
   }
 }

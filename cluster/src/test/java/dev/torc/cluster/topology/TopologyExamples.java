@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /** Small clusters whose nodes are numbered from 1, and what a test needs to move their slots. */
 public final class TopologyExamples {
-  static final Progress SMOOTH = new Smooth();
+  public static final Progress SMOOTH = new Smooth();
 
   private TopologyExamples() {}
 

@@ -134,10 +134,16 @@ public final class Topologies {
 
   private void moveOn(Moment now) {
     if (progress != null && !agreement.isBusy()) {
-      rebalancer.next(agreement.topology(), progress, now)
-          .ifPresent(move -> perform(agreement.change(BY_ITSELF, move, CHANGE_MILLIS, now)));
+      var seen = progress;
+      rebalancer.next(agreement.topology(), seen, now).ifPresent(move -> perform(agreement.change(BY_ITSELF,
+          present -> isOutdated(seen, present) ? Optional.empty() : move.on(present), CHANGE_MILLIS, now)));
       progress = null;
     }
+  }
+
+  /** A step may wait for the council while a member dies and is declared dead. That member has not returned. */
+  private boolean isOutdated(Progress seen, Topology present) {
+    return present.members().stream().anyMatch(it -> it.isDead() && seen.isUp(it.id()) && !gossiper.alive(it.id()));
   }
 
   private void begin(Moment now) {

@@ -17,6 +17,8 @@ import dev.torc.cluster.ring.Ballot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyExamples;
 import dev.torc.engine.config.EngineException;
@@ -122,6 +124,15 @@ class TopologiesTest {
 
     assertOneLaterWrite(
         () -> changes.onTick(disk.topology, (request, result) -> result.accept(results.getFirst()), SystemClock.now()));
+  }
+
+  @Test
+  void progressFromBeforeTheDeathOfAMemberDoesNotShowItsReturn() {
+    var node = memberOf(2);
+    node.request(TopologyRequest.of(new OperatorChange.Stand(SECOND, Standing.DEAD), true), results::add);
+    node.onProgress(TopologyExamples.SMOOTH);
+
+    assertThat(disk.topology.member(SECOND).map(TopologyMember::standing)).contains(Standing.DEAD);
   }
 
   private void assertOneLaterWrite(Runnable tick) {
