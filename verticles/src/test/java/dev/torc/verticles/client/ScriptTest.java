@@ -92,6 +92,17 @@ class ScriptTest extends SharedNode {
   }
 
   @Test
+  void theExecutorDoesNotHoldAllLargeCodeOfAPipelineAtOnce() {
+    var text = ("do\tlocal\ta" + ",a".repeat(199) + "\tend\t").repeat(700) + "return(7)--" + "x".repeat(250_000);
+    var calls = new String[5];
+    for (int i = 0; i < calls.length; i++) {
+      calls[i] = "EVALSHA " + client.ask("SCRIPT LOAD " + text + i).replace("'", "") + " 0";
+    }
+
+    assertThat(client.askAll(calls)).containsOnly(":7");
+  }
+
+  @Test
   void messagesOfAScriptLeaveOnceItIsApplied() {
     try (var listener = node.connect()) {
       listener.ask("SUBSCRIBE told");

@@ -84,7 +84,7 @@ public final class Line extends CommandScope {
     private Consumer<Outcome> onError;
     /** Null unless it waits for the programs of earlier commands. */
     private Action deferredStep;
-    private Action release = () -> {};
+    private final List<Action> releases = new ArrayList<>(0);
     private boolean isSent;
     private boolean goesAlone;
     private boolean hasLeft;
@@ -116,12 +116,12 @@ public final class Line extends CommandScope {
       schedule();
     }
 
-    /** Releases what the command holds when it leaves, in whichever way. A place has one such action. */
+    /** Releases what the command holds when it leaves, in whichever way. */
     public void atLeave(Action action) {
       if (hasLeft) {
         action.run();
       } else {
-        release = action;
+        releases.add(action);
       }
     }
 
@@ -145,7 +145,7 @@ public final class Line extends CommandScope {
     public void leave(Action nextStep) {
       if (!hasLeft) {
         hasLeft = true;
-        release.run();
+        releases.forEach(Action::run);
         command.resume(nextStep);
         schedule();
       }
@@ -220,9 +220,8 @@ public final class Line extends CommandScope {
     if (deferred > 0) {
       runDeferred();
     }
-    while (!places.isEmpty() && places.peek().hasLeft) {
-      places.poll();
-    }
+    // A place holds the arguments and texts of its command. After the reply, no budget counts them.
+    places.removeIf(place -> place.hasLeft);
 
     if (places.isEmpty()) {
       sender.onEmpty.accept(connection, this);
@@ -276,7 +275,7 @@ public final class Line extends CommandScope {
     return !dropped.isEmpty();
   }
 
-  /** The first commands that fit into one request. */
+  /** The first commands that fit into one request. Their texts have a limit, because the executor compiles all. */
   private List<Place> next() {
     var first = places.peek();
     if (places.size() == 1) {
@@ -284,6 +283,8 @@ public final class Line extends CommandScope {
     }
     var next = new ArrayList<Place>();
     var voters = new LinkedHashSet<NodeId>();
+    var called = new LinkedHashSet<String>();
+    long textBytes = 0;
     long bytes = 0;
     for (var place : places) {
       if (place.hasLeft) {
@@ -296,7 +297,10 @@ public final class Line extends CommandScope {
       if (sender.requests.members() > MOST_VOTERS) {
         place.work.keys().forEach(key -> voters.addAll(sender.requests.replicasOf(key)));
       }
-      if (!next.isEmpty() && (bytes > MOST_BYTES || voters.size() > MOST_VOTERS || !place.goesWith(first))) {
+      long newBytes = place.work.addTextsTo(called);
+      textBytes += newBytes;
+      boolean isFull = bytes > MOST_BYTES || (newBytes > 0 && textBytes > MOST_BYTES);
+      if (!next.isEmpty() && (isFull || voters.size() > MOST_VOTERS || !place.goesWith(first))) {
         break;
       }
       next.add(place);

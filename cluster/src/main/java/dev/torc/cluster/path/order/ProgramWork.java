@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A program, with what its request needs to know about it.
@@ -41,6 +42,18 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
 
   boolean mayChange(List<Key> others) {
     return !onlyReads && (callsScripts() || !Collections.disjoint(new LinkedHashSet<>(others), keys));
+  }
+
+  /** Adds the SHA-1 of each text, and returns the size of the texts that were absent. */
+  long addTextsTo(Set<String> called) {
+    if (!callsScripts()) {
+      return 0;
+    }
+    long added = 0;
+    for (var text : texts.entrySet()) {
+      added += called.add(text.getKey()) ? text.getValue().size() : 0;
+    }
+    return added;
   }
 
   /** About the size of the program in a request. */

@@ -48,11 +48,11 @@ final class ScriptCalls {
     }
   }
 
-  /** Counts the text of EVALSHA until the command leaves its line. Call it at most once for a place. */
-  void hold(Command command, Found found, Line.Place place) {
-    if (command instanceof ScriptCommand.Eval eval && eval.isSha()) {
-      place.atLeave(texts.hold(found.text()));
-    }
+  /** The copy of the text that counts until the command leaves its line. That of EVAL counts as an argument. */
+  Bytes hold(Command command, Found found, Line.Place place) {
+    return command instanceof ScriptCommand.Eval eval && !eval.isSha()
+        ? eval.script()
+        : texts.hold(found.call().sha1(), found.text(), place::atLeave);
   }
 
   /** An earlier EVAL of the pipeline may still compile the script. */

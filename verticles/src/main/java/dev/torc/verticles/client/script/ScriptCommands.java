@@ -44,7 +44,7 @@ public final class ScriptCommands {
     this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, node.requirements(),
         context,
         node.config().client().maxBulkBytes());
-    this.calls = new ScriptCalls(scripts, functions, new HeldTexts(node.memory()));
+    this.calls = new ScriptCalls(scripts, functions, new HeldTexts(node.memory().elements()));
     this.transactions = new Transactions(others, keys, calls);
   }
 
@@ -80,9 +80,9 @@ public final class ScriptCommands {
       return;
     }
     keys.lines().enter(connection, by, reply, place -> calls.find(command, place, found -> {
-      calls.hold(command, found, place);
+      var text = calls.hold(command, found, place);
       var call = found.call();
-      place.send(keys.work(call, declared, Map.of(call.sha1(), found.text()), call.isReadOnly(), by), result -> {
+      place.send(keys.work(call, declared, Map.of(call.sha1(), text), call.isReadOnly(), by), result -> {
         ScriptCalls.logDenials(result, connection, by);
         result.messages().forEach(message -> others.run(message.publish(), connection, by, receivers -> {}));
         place.answer(ProgramReplies.of(result));

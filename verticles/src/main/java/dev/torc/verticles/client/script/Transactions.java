@@ -202,14 +202,15 @@ final class Transactions {
       next.run();
     }
 
-    /** The cache may drop a text of EVALSHA. The first one counts as that of a single call does. */
+    /** The request may need a copy of all its scripts. So those after the first one also count for EXEC. */
     private void keepText(Command command, ScriptCalls.Found found) {
-      boolean isNew = texts.putIfAbsent(found.call().sha1(), found.text()) == null;
-      if (isNew && texts.size() == 1) {
-        calls.hold(command, found, place);
-      } else if (isNew && command instanceof ScriptCommand.Eval eval && eval.isSha()) {
+      if (texts.containsKey(found.call().sha1())) {
+        return;
+      }
+      if (!texts.isEmpty() && command instanceof ScriptCommand.Eval eval && eval.isSha()) {
         by.memory().charge(found.text().size());
       }
+      texts.put(found.call().sha1(), calls.hold(command, found, place));
     }
 
     private void runLater(int step, Command command) {

@@ -6,23 +6,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.loop.ByteBudget;
-import dev.torc.verticles.loop.NodeMemory;
-import java.util.List;
-import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HeldTextsTest {
-  @Test
-  void eachCopyButTheFirstCountsOnceUntilItsLastCallEnds() {
+  @ParameterizedTest
+  @ValueSource(ints = {2_000, 60_000, 600_000, 12_000_000})
+  void eachTextCountsOnceUntilItsLastCallEnds(int size) {
     var budget = new ByteBudget(1 << 20);
-    var memory = new NodeMemory(budget, budget, budget, budget, null);
-    var texts = new HeldTexts(memory);
-    var shared = Bytes.of(new byte[600_000]);
-    var holds = List.of(texts.hold(Bytes.of(new byte[2 << 20])), texts.hold(shared), texts.hold(shared));
+    var texts = new HeldTexts(budget);
+    var text = Bytes.of(new byte[size]);
+    var ends = new ArrayList<Action>();
+    for (int i = 0; i < Math.max(1, (HeldTexts.FREE_BYTES + (1 << 20)) / size); i++) {
+      texts.hold("sha" + i, text, ends::add);
+    }
 
-    texts.hold(shared).run();
-    assertThatThrownBy(() -> texts.hold(Bytes.of(new byte[600_000]))).hasMessageStartingWith("BUSY");
+    assertThat(texts.hold("sha0", Bytes.of(new byte[size]), Action::run).array()).isSameAs(text.array());
+    assertThatThrownBy(() -> texts.hold("other", text, ends::add)).hasMessageStartingWith("BUSY");
 
-    holds.forEach(Action::run);
-    assertThat(memory.elements().heldBytes()).isZero();
+    ends.forEach(Action::run);
+    assertThat(budget.heldBytes()).isZero();
   }
 }

@@ -1,0 +1,38 @@
+package dev.torc.cluster.path.order;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.Caller;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.sim.kernel.KernelLoop;
+import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.resp.RespValue;
+import java.lang.ref.WeakReference;
+import org.junit.jupiter.api.Test;
+
+class LineTest {
+  private record Client(boolean isClusterClient, boolean mayWait, boolean isClosed, boolean isAbandoned,
+      boolean isOutputFull) implements Caller {
+    @Override
+    public void afterOutput(Action action) {}
+  }
+
+  @Test
+  void anAnsweredCommandIsNotHeldBehindOneThatWaits() {
+    var kernel = new SimKernel(1, false);
+    var loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.split(), Runnable::run);
+    var line = new Line(new Client(false, true, false, false, false),
+        new Line.Sender(null, loop, null, null, (client, empty) -> {}), false);
+    var first = line.add(ConnectionTerms.fresh(1), reply -> {});
+    var second = new WeakReference<>(line.add(ConnectionTerms.fresh(1), reply -> {}));
+
+    second.get().answer(RespValue.OK);
+    kernel.runUntil(10);
+    System.gc();
+
+    assertThat(second.refersTo(null)).isTrue();
+    first.answer(RespValue.OK);
+  }
+}
