@@ -2,7 +2,6 @@ package dev.torc.cluster.topology;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Copies;
-import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PositionTable;
 import dev.torc.cluster.ring.Topology;
@@ -18,8 +17,9 @@ import java.util.function.Predicate;
  *
  * @param isUp whether the node can be reached
  * @param name for the texts
+ * @param counts each N that keys may have; 0 for that of the cluster
  */
-public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name) {
+public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name, List<Integer> counts) {
 
   /**
    * The reason to refuse the change; empty if there is none. Another pace and other users move no slot, so they risk
@@ -31,7 +31,7 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name)
       return Optional.empty();
     }
     return declaredDead(change, present).or(() -> givenUp(change)).or(() -> tooFew(present, next.get()))
-        .or(() -> unreached(next.get()))
+        .or(() -> unreached(next.get(), 0)).or(() -> deadNode(change).flatMap(id -> unreachedPrefix(next.get())))
         .or(() -> change instanceof OperatorChange.Join ? Optional.empty() : withoutMajority(next.get()));
   }
 
@@ -94,14 +94,19 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name)
     return Optional.empty();
   }
 
+  /** No copy waits for a dead owner, so the writes of a prefix may go with it. Those with N 1 go with their disk. */
+  private Optional<String> unreachedPrefix(Topology next) {
+    return counts.stream().filter(count -> count > 1).flatMap(count -> unreached(next, count).stream()).findFirst();
+  }
+
   /** Half of the owners of each slot must be up. They alone can give its data to the next ones. */
-  private Optional<String> unreached(Topology next) {
+  private Optional<String> unreached(Topology next, int count) {
     for (int slot = 0; slot < Slot.COUNT; slot++) {
-      Holders owners = next.owners().of(slot);
-      long up = owners.first(0).stream().filter(isUp).count();
-      if (2 * up < owners.first(0).size()) {
-        return Optional.of("of the " + owners.first(0).size() + " nodes that hold slot " + slot + ", " + up
-            + " can be reached");
+      var owners = next.owners().of(slot).first(count);
+      long up = owners.stream().filter(isUp).count();
+      if (2 * up < owners.size()) {
+        return Optional.of("of the " + owners.size() + " nodes that hold slot " + slot
+            + (count == 0 ? "" : " for prefixes with N " + count) + ", " + up + " can be reached");
       }
     }
     return Optional.empty();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -17,7 +18,8 @@ class PrecautionsTest {
   /** @param down the numbers of the nodes that cannot be reached */
   private static Optional<String> refusal(OperatorChange change, Topology present, Integer... down) {
     var unreached = Set.of(down);
-    return new Precautions(node -> !unreached.contains((int) node.value()), node -> "n" + node.value())
+    return new Precautions(node -> !unreached.contains((int) node.value()), node -> "n" + node.value(),
+        List.of(0, 1, 2))
         .against(change, present);
   }
 
@@ -54,6 +56,21 @@ class PrecautionsTest {
     assertThat(refusal(JOIN, cluster(3, 3), 1, 2)).hasValueSatisfying(
         why -> assertThat(why).startsWith("of the 3 nodes that hold slot 0, 1 can be reached"));
     assertThat(refusal(JOIN, cluster(2, 2), 1)).as("one of two is half").isEmpty();
+  }
+
+  @Test
+  void halfOfTheOwnersOfEachPrefixMustBeUpIfANodeIsDeclaredDead() {
+    var present = cluster(6, 4);
+    var owners = present.owners().of(0).first(2);
+    int first = (int) owners.getFirst().value();
+    int second = (int) owners.getLast().value();
+    var replace = new OperatorChange.Join(place(9), Optional.of(node(first)));
+    for (var change : List.of(stand(first, Standing.DEAD), replace)) {
+      assertThat(refusal(change, present, first)).isEmpty();
+      assertThat(refusal(change, present, first, second))
+          .contains("of the 2 nodes that hold slot 0 for prefixes with N 2, 0 can be reached");
+    }
+    assertThat(refusal(JOIN, present, first, second)).isEmpty();
   }
 
   @Test

@@ -209,12 +209,16 @@ public final class Topologies {
   }
 
   private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
+    if (agreement != null && !isPossible(request, agreement.topology(), result)) {
+      return;
+    }
     if (agreement == null) {
       result.accept(new TopologyRequest.Result.Refused("the topology cannot change yet: "
           + ClusterView.whyUnchangeable(gossiper.formed())));
       return;
     }
-    var precautions = new Precautions(gossiper::alive, this::name);
+    var precautions = new Precautions(gossiper::alive, this::name,
+        ReplicaCounts.of(gossiper.policies().whole()).inUse());
     var refusal = request.isForced()
         ? Optional.<String>empty()
         : precautions.against(request.change(), agreement.topology());
@@ -232,8 +236,20 @@ public final class Topologies {
       }
     });
     perform(agreement.change(id, present -> request.isWaiting().getAsBoolean()
-        ? request.change().on(present)
-        : Optional.empty(), CHANGE_MILLIS, SystemClock.now()));
+        && isPossible(request, present, refused -> end(id, refused)) ? request.change().on(present) : Optional.empty(),
+        CHANGE_MILLIS, SystemClock.now()));
+  }
+
+  /** Two changes may exceed a limit together. The later one must not throw, or the agreement loses its effects. */
+  private static boolean isPossible(TopologyRequest request, Topology present,
+      Consumer<TopologyRequest.Result> onRefused) {
+    try {
+      request.change().on(present);
+      return true;
+    } catch (IllegalArgumentException beyondLimit) {
+      onRefused.accept(new TopologyRequest.Result.Refused(beyondLimit.getMessage()));
+      return false;
+    }
   }
 
   /** The newcomer knows its position from the answer, and the other members hear of it by gossip. */

@@ -92,6 +92,22 @@ class TopologiesTest {
   }
 
   @Test
+  void ofTwoChangesThatExceedALimitTogetherTheLaterOneIsRefused() {
+    var node = memberOf(3);
+    var later = new ArrayList<TopologyRequest.Result>();
+    node.request(TopologyRequest.of(new OperatorChange.Replicate("dc", 9, false), true), results::add);
+    node.request(TopologyRequest.of(new OperatorChange.Replicate("west", 9, false), true), later::add);
+    node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
+    node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
+    node.onMessage(SECOND, new TopologyMessage.Accepted(lastQuestion()));
+
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Made.class);
+    assertThat(later).singleElement().isInstanceOf(TopologyRequest.Result.Refused.class);
+    assertThat(disk.topology.terms().replicas()).isEqualTo(9);
+  }
+
+  @Test
   void aMemberVotesOnlyAfterItHasStoredTheEpochBefore() {
     var node = memberOf(3);
     var next = CHANGE.change().on(disk.topology).orElseThrow();

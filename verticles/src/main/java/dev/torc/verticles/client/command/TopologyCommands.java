@@ -173,7 +173,7 @@ public final class TopologyCommands {
   private void replicate(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {
     var center = command.node().text();
     var members = topology.members().stream().filter(it -> it.place().dataCenter().equals(center)).toList();
-    if (!center.isEmpty() && members.isEmpty()) {
+    if (!center.isEmpty() && members.isEmpty() && !givesUp(center, command.number(), topology)) {
       reply.accept(ErrorCode.ERR.error("no node is in the data centre '" + center + "'; there are "
           + topology.members().stream().map(it -> it.place().dataCenter()).distinct().sorted()
               .collect(Collectors.joining(", "))));
@@ -192,6 +192,11 @@ public final class TopologyCommands {
     } catch (IllegalArgumentException tooMany) {
       reply.accept(ErrorCode.ERR.error(tooMany.getMessage()));
     }
+  }
+
+  /** A data centre keeps its number when its last member has gone, as after a recovery. */
+  static boolean givesUp(String center, long count, Topology topology) {
+    return count == 0 && topology.terms().copies().centers().stream().anyMatch(it -> it.center().equals(center));
   }
 
   private static OperatorChange change(KvCommand.Topology command, NodeId node, Topology topology) {

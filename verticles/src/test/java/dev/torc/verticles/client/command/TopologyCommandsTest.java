@@ -2,6 +2,8 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyExamples;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
@@ -42,6 +44,15 @@ class TopologyCommandsTest extends SharedNode {
         .isEqualTo(RespValue.bulk("7 of 16384 slots may have lost writes. This loss is accepted too: 9 slots"));
     assertThat(TopologyCommands.recovery(16_384, Optional.of("9 slots")))
         .isEqualTo(RespValue.bulk("16384 of 16384 slots may have lost writes"));
+  }
+
+  @Test
+  void aDataCentreWithoutMembersCanBeGivenUp() {
+    var topology = new OperatorChange.Replicate("south", 3, false).on(TopologyExamples.cluster(3, 3)).orElseThrow();
+
+    assertThat(TopologyCommands.givesUp("south", 0, topology)).isTrue();
+    assertThat(TopologyCommands.givesUp("south", 2, topology)).isFalse();
+    assertThat(TopologyCommands.givesUp("north", 0, topology)).isFalse();
   }
 
   @Test
