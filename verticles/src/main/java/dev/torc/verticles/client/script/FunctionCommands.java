@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
@@ -44,6 +45,7 @@ import java.util.function.UnaryOperator;
 final class FunctionCommands {
   private static final Key RECORD = Key.of(Key.LAST_DATABASE, Bytes.of("functions"));
   private static final int MOST_ATTEMPTS = 20;
+  private static final long HELD_POLL_MILLIS = 50;
   private static final RespValue BUSY = ErrorCode.BUSY.error("too many scripts are waiting");
   /** The only edit that may drop libraries which this node cannot load. */
   private static final UnaryOperator<FunctionLibraries> FLUSH = known -> FunctionLibraries.NONE;
@@ -74,8 +76,9 @@ final class FunctionCommands {
     this.maxBytes = maxBytes;
   }
 
-  /** @param isBroadcast whether the client sends each change to all nodes, so that it may be applied already */
-  void run(FunctionCommand command, boolean isBroadcast, Consumer<RespValue> reply) {
+  /** A cluster client sends each change to all nodes, so it may be applied already. */
+  void run(FunctionCommand command, Caller caller, Consumer<RespValue> reply) {
+    boolean isBroadcast = caller.isClusterClient();
     switch (command) {
       case FunctionCommand.Call call -> throw new IllegalArgumentException("a program runs it");
       case FunctionCommand.Load load -> {
@@ -85,14 +88,14 @@ final class FunctionCommands {
           name[0] = library.name();
           boolean mayExist = load.replaces() || isBroadcast;
           return mayExist && holds(known, library) ? known : known.with(library, load.replaces(), functions.limit());
-        }, () -> RespValue.bulk(name[0]), reply);
+        }, () -> RespValue.bulk(name[0]), caller, reply);
       }
       case FunctionCommand.Delete delete -> {
         var name = delete.library().text();
-        change(known -> isBroadcast && known.library(name).isEmpty() ? known : known.delete(name), reply);
+        change(known -> isBroadcast && known.library(name).isEmpty() ? known : known.delete(name), caller, reply);
       }
-      case FunctionCommand.Flush flush -> change(FLUSH, reply);
-      case FunctionCommand.Restore restore -> change(known -> restored(restore, known, isBroadcast), reply);
+      case FunctionCommand.Flush flush -> change(FLUSH, caller, reply);
+      case FunctionCommand.Restore restore -> change(known -> restored(restore, known, isBroadcast), caller, reply);
       case FunctionCommand.Libraries asked -> read(reply, known -> listed(known.libraries(), asked));
       case FunctionCommand.Dump dump -> read(reply, known -> RespValue.bulk(dump(known.libraries())));
       case FunctionCommand.Stats stats -> read(reply, known -> stats(known.libraries()));
@@ -154,12 +157,13 @@ final class FunctionCommands {
     return record.latest().map(sibling -> sibling.content().value()).orElse(Bytes.EMPTY);
   }
 
-  private void change(UnaryOperator<FunctionLibraries> edit, Consumer<RespValue> reply) {
-    change(edit, () -> RespValue.OK, reply);
+  private void change(UnaryOperator<FunctionLibraries> edit, Caller caller, Consumer<RespValue> reply) {
+    change(edit, () -> RespValue.OK, caller, reply);
   }
 
-  private void change(UnaryOperator<FunctionLibraries> edit, Supplier<RespValue> done, Consumer<RespValue> reply) {
-    changes.add(new Change(answer -> change(edit, done, answer, MOST_ATTEMPTS), reply));
+  private void change(UnaryOperator<FunctionLibraries> edit, Supplier<RespValue> done, Caller caller,
+      Consumer<RespValue> reply) {
+    changes.add(new Change(answer -> change(edit, done, answer, MOST_ATTEMPTS), caller, reply));
     if (changes.size() == 1) {
       changes.getFirst().start();
     }
@@ -217,16 +221,26 @@ final class FunctionCommands {
   private final class Change extends CommandScope {
     private final CommandScope command = Scopes.current();
     private final Consumer<Consumer<RespValue>> work;
+    private final Caller caller;
     private final Consumer<RespValue> reply;
 
-    Change(Consumer<Consumer<RespValue>> work, Consumer<RespValue> reply) {
+    Change(Consumer<Consumer<RespValue>> work, Caller caller, Consumer<RespValue> reply) {
       super(Scopes.ofThread());
       this.work = work;
+      this.caller = caller;
       this.reply = reply;
     }
 
+    /** A client that has left may have made a newer change at another node. */
     void start() {
-      resume(() -> work.accept(answer -> end(() -> reply.accept(answer))));
+      if (caller.isHeld()) {
+        // With afterOutput, a client that reads no replies would stop all changes.
+        context.owner().setTimer(HELD_POLL_MILLIS, timer -> start());
+      } else if (caller.isAbandoned()) {
+        end(() -> reply.accept(OutcomeReplies.CLIENT_HAS_LEFT));
+      } else {
+        resume(() -> work.accept(answer -> end(() -> reply.accept(answer))));
+      }
     }
 
     @Override

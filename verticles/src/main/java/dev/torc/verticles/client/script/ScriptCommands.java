@@ -62,7 +62,7 @@ public final class ScriptCommands {
     switch (command) {
       case FunctionCommand.Call call -> call(call, connection, by, reply);
       case FunctionCommand.Kill kill -> interpreter.killEverywhere(vertx, reply);
-      default -> functions.run(command, connection.isClusterClient(), reply);
+      default -> functions.run(command, connection, reply);
     }
   }
 

@@ -2,7 +2,9 @@ package dev.torc.verticles.client.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.protocol.Bytes;
@@ -53,6 +55,18 @@ class ScriptReadsTest {
     IntStream.range(0, 500).forEach(i -> commands.find(call, found -> {}, answers::add));
 
     assertThat(sent).hasSize(ScriptReads.MAX_OPEN);
+  }
+
+  @Test
+  void aChangeOfFunctionsDoesNotStartAfterItsClientHasLeft() {
+    var left = (Caller) Proxy.newProxyInstance(Caller.class.getClassLoader(), new Class<?>[] {Caller.class},
+        (proxy, method, arguments) -> method.getName().equals("isAbandoned"));
+    var commands = new FunctionCommands(null, null, null, null, null, 1 << 20);
+
+    commands.run(new FunctionCommand.Flush(), left, answers::add);
+    commands.run(new FunctionCommand.Delete(Bytes.of("app")), left, answers::add);
+
+    assertThat(answers).containsExactly(OutcomeReplies.CLIENT_HAS_LEFT, OutcomeReplies.CLIENT_HAS_LEFT);
   }
 
   @Test
