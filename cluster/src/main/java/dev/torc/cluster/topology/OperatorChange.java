@@ -134,7 +134,19 @@ public sealed interface OperatorChange extends TopologyChange {
 
     @Override
     public Optional<Topology> on(Topology present) {
-      return replaced(present, id, member -> member.as(wanted));
+      return replaced(present, id, member -> member.as(available(member.place(), present)));
+    }
+
+    /**
+     * Another member may have taken the positions that a change of the weight has freed. It keeps them. Only a
+     * replacement shares the present positions of this member.
+     */
+    private Before available(RingMember place, Topology present) {
+      var earlier = place.at(wanted.position(), wanted.weight());
+      var places = all(present);
+      return places.stream().anyMatch(it -> it.overlaps(earlier) && !it.overlaps(place))
+          ? new Before(wanted.standing(), earlier.placement().place(earlier, places).position(), wanted.weight())
+          : wanted;
     }
   }
 

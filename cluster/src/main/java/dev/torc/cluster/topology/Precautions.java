@@ -49,7 +49,8 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name,
         .map(id -> name.apply(id) + " is up. It can leave, and its data stays complete meanwhile");
   }
 
-  private static Optional<String> tooFew(Topology present, Topology next) {
+  /** The reason to refuse the next topology, if it leaves fewer nodes than replicas. */
+  public static Optional<String> tooFew(Topology present, Topology next) {
     var copies = next.terms().copies();
     var centers = copies.isSpread() ? List.of("") : copies.centers().stream().map(Copies.OfCenter::center).toList();
     for (var center : centers) {

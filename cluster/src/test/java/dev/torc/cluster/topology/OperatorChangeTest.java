@@ -102,6 +102,16 @@ class OperatorChangeTest {
     assertThat(settled(weighed).owners()).isEqualTo(THREE.owners());
   }
 
+  @Test
+  void aCancelledWeightLetsNoOtherMemberLeave() {
+    for (var other : List.of(JOIN_4, new OperatorChange.Weigh(node(2), 2))) {
+      var back = cancelled(after(THREE, new OperatorChange.Weigh(node(1), 2), other), 1);
+      assertThat(back.members()).as("%s", other).allMatch(TopologyMember::isIn);
+      assertThat(member(back, 1).place().weight()).isEqualTo(1);
+      assertApart(back);
+    }
+  }
+
   /** The operator repeats the command because no answer came. */
   @Test
   void aChangeIsTakenBackOnceHoweverOftenThatIsAskedFor() {

@@ -235,9 +235,20 @@ public final class Topologies {
         result.accept(made);
       }
     });
-    perform(agreement.change(id, present -> request.isWaiting().getAsBoolean()
-        && isPossible(request, present, refused -> end(id, refused)) ? request.change().on(present) : Optional.empty(),
-        CHANGE_MILLIS, SystemClock.now()));
+    perform(agreement.change(id, present -> changed(request, present, refused -> end(id, refused)), CHANGE_MILLIS,
+        SystemClock.now()));
+  }
+
+  /** Another change may be chosen first. So the nodes that stay are counted again in each epoch. */
+  private static Optional<Topology> changed(TopologyRequest request, Topology present,
+      Consumer<TopologyRequest.Result> onRefused) {
+    if (!request.isWaiting().getAsBoolean() || !isPossible(request, present, onRefused)) {
+      return Optional.empty();
+    }
+    var next = request.change().on(present);
+    var refusal = next.filter(it -> !request.isForced()).flatMap(it -> Precautions.tooFew(present, it));
+    refusal.map(TopologyRequest.Result.Refused::new).ifPresent(onRefused);
+    return refusal.isPresent() ? Optional.empty() : next;
   }
 
   /** Two changes may exceed a limit together. The later one must not throw, or the agreement loses its effects. */

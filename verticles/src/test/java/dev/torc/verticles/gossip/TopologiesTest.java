@@ -108,6 +108,21 @@ class TopologiesTest {
   }
 
   @Test
+  void aLeaveIsRefusedIfTooFewNodesWouldStayAfterAChangeThatCameFirst() {
+    var node = memberOf(2);
+    node.request(TopologyRequest.of(new OperatorChange.Replicate("", 1, false), true), made -> {});
+    disk.isFailing = true;
+    node.request(TopologyRequest.of(new OperatorChange.Stand(SECOND, Standing.OUT), false), results::add);
+    disk.isFailing = false;
+    assertThat(results).isEmpty();
+    var first = new OperatorChange.Replicate("", 2, false).on(disk.topology).orElseThrow();
+    node.onMessage(SECOND, new TopologyMessage.Chosen(first));
+
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Refused.class);
+    assertThat(disk.topology.members()).allMatch(TopologyMember::isIn);
+  }
+
+  @Test
   void aMemberVotesOnlyAfterItHasStoredTheEpochBefore() {
     var node = memberOf(3);
     var next = CHANGE.change().on(disk.topology).orElseThrow();
