@@ -20,12 +20,14 @@ import dev.torc.cluster.environment.TestSize;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The checker accepts exactly the linearizable histories. Some tests use short histories of one key. Others compare its
  * verdicts with those of a checker that tries every order.
  */
+@Tag("system")
 class LinearizabilityTest {
   private static final RegisterModel MODEL = new RegisterModel();
 

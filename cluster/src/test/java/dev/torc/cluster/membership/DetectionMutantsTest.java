@@ -1,19 +1,21 @@
 package dev.torc.cluster.membership;
 
-import static dev.torc.cluster.membership.DetectionLaws.ONLY_VOTES_OF_MONITORS_COUNT;
-import static dev.torc.cluster.membership.DetectionLaws.A_PEER_REACHED_THROUGH_OTHERS_IS_NOT_SUSPECTED;
-import static dev.torc.cluster.membership.DetectionLaws.A_PAUSE_OF_SECONDS_DOES_NOT_MAKE_A_NODE_DOWN;
 import static dev.torc.cluster.membership.DetectionLaws.A_NODE_THAT_WAS_PAUSED_DOES_NOT_VOTE;
+import static dev.torc.cluster.membership.DetectionLaws.A_PAUSE_OF_SECONDS_DOES_NOT_MAKE_A_NODE_DOWN;
+import static dev.torc.cluster.membership.DetectionLaws.A_PEER_REACHED_THROUGH_OTHERS_IS_NOT_SUSPECTED;
+import static dev.torc.cluster.membership.DetectionLaws.ONLY_VOTES_OF_MONITORS_COUNT;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.membership.detection.DetectionConfig;
 import dev.torc.cluster.message.GossipMessage.Ping;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each law of detection holds, and fails without the mechanism that keeps it. */
+@Tag("system")
 class DetectionMutantsTest {
   private static final DetectionConfig USUAL = DetectionConfig.DEFAULT;
   private static final Consumer<GossipNet> NONE = net -> {};

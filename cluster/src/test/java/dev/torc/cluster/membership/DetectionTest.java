@@ -18,12 +18,14 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that crash, pause, are cut off and come back. */
+@Tag("system")
 class DetectionTest {
 
   /** The times in docs/operate/failures.md. */

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("system")
 class PolicyGossipTest {
   private static final Bytes CART = Bytes.of("cart:");
   private static final Policy LATEST = new Policy(Optional.of(Conflict.LATEST), Optional.empty(), Optional.empty(),
@@ -66,7 +67,6 @@ class PolicyGossipTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
-  @Tag("system")
   void aChangeReachesAllInRoundsThatGrowAsTheLogarithmThoughAFifthIsLost(int nodes) {
     var net = GossipNet.formed(nodes, nodes, 60_000);
     net.loss = 0.2;

@@ -27,11 +27,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which records travel between three stores, and what the receiver holds when its slots become whole. */
+@Tag("system")
 class CopiedRecordsTest extends CopyRig {
   private static final int RECORDS = 600;
   private static final List<Integer> SLOTS = List.of(0, 1, 2, 700, Slot.COUNT - 1);

@@ -17,11 +17,13 @@ import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** How fast the records of moving slots are copied. */
+@Tag("system")
 class CopyingRateTest extends CopyRig {
   private static final long MAX_BYTES_PER_SECOND = 20 << 20;
   private static final long WINDOW_BYTES = 16 << 20;

@@ -15,12 +15,14 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Sessions on three replicas that only exchange what a level requires. There are more keys than a session keeps.
  * Levels, replicas and tokens come from a seed. No answer is older than what its session has seen.
  */
+@Tag("system")
 class SessionModelTest {
   private static final int REPLICAS = 3;
   private static final int KEYS = 3 * Session.MAX_KEYS;

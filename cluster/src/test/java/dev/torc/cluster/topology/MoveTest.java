@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class MoveTest extends TopologyExamples.Smooth {
   private static final NodeId N1 = new NodeId(1);
   private static final NodeId N4 = new NodeId(4);

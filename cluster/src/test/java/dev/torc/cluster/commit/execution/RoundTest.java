@@ -36,11 +36,13 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Rounds of random commands on the records of a store must answer as the keyspace in memory does. */
+@Tag("system")
 class RoundTest {
   private static final int SEEDS = Integer.getInteger("round.seeds", TestSize.of(4, 12));
   private static final int ROUNDS = Integer.getInteger("round.rounds", 60);

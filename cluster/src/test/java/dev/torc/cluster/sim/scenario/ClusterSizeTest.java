@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.DiskStep;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a request on one key costs at a node that is no replica. That is the main path of a large cluster. */
+@Tag("system")
 class ClusterSizeTest {
   /** Within this time after a reply, all replicas have the outcome. */
   private static final long SETTLED_MILLIS = 50;

@@ -13,12 +13,14 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a commit costs between distant replicas, and how the far one keeps up. */
+@Tag("system")
 class NearPathTest {
   private static final int A = 0;
   private static final int B = 1;

@@ -24,12 +24,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A deletion reaches one replica late, through a read repair, and is only in its memory. Now all replicas hold the
  * deletion and remove it. Then this replica loses its power. The old value must not return.
  */
+@Tag("system")
 class RemovedTooSoonTest {
   private static final int SEEDS = 10;
   private static final int FIRST = 0;

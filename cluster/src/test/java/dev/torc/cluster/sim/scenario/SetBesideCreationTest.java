@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Plain writes with an expiry race with a batch that creates a collection, through replicas and through other nodes.
  */
+@Tag("system")
 class SetBesideCreationTest {
   private static final int NODES = 4;
   private static final int EXPIRY_MILLIS = 5_000;

@@ -22,8 +22,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class TopologyCodecTest {
   /** The tables of a topology have an entry for each slot, however few bytes they came from. */
   private static final int TABLES_BYTES = 2 << 20;
