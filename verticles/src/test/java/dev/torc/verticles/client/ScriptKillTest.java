@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +18,7 @@ class ScriptKillTest extends SharedNode {
 
   @Test
   void anEndlessScriptHoldsUpOnlyItsKeyUntilItIsKilled() {
+    long stopped = node.state().events().of(Effect.Event.SCRIPT_STOPPED);
     try (var script = node.connect(); var waiter = node.connect()) {
       script.send("EVAL redis.call('set',KEYS[1],7);while(true)do\tend 1 held");
       assertThat(client.ask("BLPOP none 0.8")).isEqualTo("nil[]");
@@ -25,7 +27,26 @@ class ScriptKillTest extends SharedNode {
       assertThat(client.ask("SCRIPT KILL")).isEqualTo("+OK");
       assertThat(script.read()).startsWith("-ERR Script killed by user");
       assertThat(waiter.read()).isEqualTo(":1");
-      assertThat(node.state().events().of(Effect.Event.SCRIPT_STOPPED)).isOne();
+      assertThat(node.state().events().of(Effect.Event.SCRIPT_STOPPED)).isEqualTo(stopped + 1);
+    }
+  }
+
+  @Test
+  void aTransactionCountsUntilItsEndAlsoAfterItsClientHasLeft() {
+    var kept = node.state().memory().kept();
+    try (var left = node.connect()) {
+      var id = left.ask("CLIENT ID").substring(1);
+      var keys = IntStream.range(0, 300).mapToObj(i -> "w" + i).toList();
+      assertThat(left.ask("WATCH " + String.join(" ", keys))).isEqualTo("+OK");
+      assertThat(left.askAll("MULTI", "EVAL while(true)do\tend 1 busy " + "x".repeat(8_000)))
+          .containsExactly("+OK", "+QUEUED");
+      left.send("EXEC");
+      assertThat(client.ask("BLPOP none 0.8")).isEqualTo("nil[]");
+      assertThat(client.ask("CLIENT KILL ID " + id)).isEqualTo(":1");
+      assertThat(client.ask("BLPOP none 0.2")).isEqualTo("nil[]");
+      long heldBytes = kept.heldBytes();
+      assertThat(client.ask("SCRIPT KILL")).isEqualTo("+OK");
+      assertThat(heldBytes).isGreaterThan(8_000L + 240L * keys.size());
     }
   }
 }

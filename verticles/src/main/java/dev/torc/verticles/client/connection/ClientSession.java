@@ -169,7 +169,7 @@ public final class ClientSession {
     }
   }
 
-  private static long bytesToWatch(Collection<Key> keys) {
+  static long bytesToWatch(Collection<Key> keys) {
     return keys.stream().mapToLong(key -> WATCHED_BYTES + key.bytes().size()).sum();
   }
 

@@ -35,6 +35,7 @@ import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.meter.SlowCommand;
+import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.loop.TimeShare;
 import dev.torc.verticles.time.SystemClock;
@@ -72,6 +73,8 @@ final class CommandDispatch {
   /** The memory of transactions, and of a command that waits for long. */
   private final Reservation kept;
   private final CommandQueue transaction;
+  /** The part of {@link #kept} that unanswered EXECs hold. They may outlast the connection. */
+  private long execBytes;
   /** The keys of all commands in progress. Each key is a request to the coordinator. */
   private int keysInProgress;
   /** A command that waits for the end of CLIENT PAUSE; until then nothing else is read. */
@@ -110,7 +113,7 @@ final class CommandDispatch {
   void onClosed() {
     isClosed = true;
     closedNanos = SystemClock.nanos();
-    kept.close();
+    kept.closeExcept(execBytes);
     startHeld();
   }
 
@@ -364,6 +367,8 @@ final class CommandDispatch {
     private long readBytes;
     /** Its part of {@link #kept}. */
     private long keptBytes;
+    /** Null unless it is an EXEC with many watched keys. */
+    private ByteBudget.Share watched;
     private CommandPath path = CommandPath.Unordered.OWN;
     private boolean hasEnded;
 
@@ -406,6 +411,8 @@ final class CommandDispatch {
       boolean isProgram = path instanceof CommandPath.Ordered;
       if (command instanceof TransactionCommand.Exec) {
         keptBytes = transaction.chargedBytes();
+        execBytes += keptBytes;
+        countWatched();
         awaited = isProgram && kept.bytes() <= MOST_PIPELINED_BYTES ? null : this;
       } else if (!isPlain && CommandHandler.isAwaited(command)) {
         awaited = this;
@@ -418,6 +425,15 @@ final class CommandDispatch {
     @Override
     public boolean mayJoin() {
       return path.mayJoin();
+    }
+
+    /** The connection has just given this memory back, but EXEC holds the keys until its reply. */
+    private void countWatched() {
+      long bytes = terms.watched().isEmpty() ? 0 : ClientSession.bytesToWatch(terms.watched().keySet());
+      if (bytes > ByteBudget.LARGE_BYTES) {
+        watched = loop.memory().kept().share(() -> {});
+        watched.become(bytes);
+      }
     }
 
     private void takeTicket() {
@@ -591,8 +607,12 @@ final class CommandDispatch {
         awaited = null;
         hasBlocked = false;
       }
+      if (watched != null) {
+        watched.close();
+      }
       if (keptBytes > 0) {
-        kept.resize(Math.max(0, kept.bytes() - keptBytes));
+        execBytes -= command instanceof TransactionCommand.Exec ? keptBytes : 0;
+        kept.resize(Math.clamp(isClosed ? execBytes : kept.bytes() - keptBytes, 0L, kept.bytes()));
       }
       arguments.release();
       connection.onReleased();

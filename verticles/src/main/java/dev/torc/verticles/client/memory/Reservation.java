@@ -129,7 +129,12 @@ public final class Reservation implements CommandMemory, AutoCloseable {
 
   @Override
   public void close() {
+    closeExcept(0);
+  }
+
+  /** Takes no further charge. The owner gives the remaining bytes back with {@link #resize}. */
+  public void closeExcept(long remainingBytes) {
     isClosed = true;
-    resize(0);
+    resize(Math.min(bytes, remainingBytes));
   }
 }
