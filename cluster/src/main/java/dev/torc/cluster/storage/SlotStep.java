@@ -166,8 +166,8 @@ public sealed interface SlotStep extends StoreStep {
 
   /**
    * Asks a next owner whether it has all that the owners held in that epoch. Answered with
-   * {@link StoreAnswer.Confirmed} if it has, and otherwise with {@link StoreAnswer.Counted}: how many keys it has by
-   * now.
+   * {@link StoreAnswer.Confirmed} if it has, and otherwise with {@link StoreAnswer.Counted}: a number that rises
+   * while it copies the slot.
    */
   record IsReady(int slot, long since) implements OnSlot {
     /**

@@ -54,6 +54,8 @@ public final class SlotBook implements SlotStates {
   private volatile long awayEra;
   /** For each slot, the epoch of the last {@link dev.torc.cluster.storage.SlotStep.Gain}. */
   private final AtomicLongArray gainedIn = new AtomicLongArray(Slot.COUNT);
+  /** For each slot, how many records this process has copied from other nodes. */
+  private final AtomicLongArray copied = new AtomicLongArray(Slot.COUNT);
   /** For each slot, the mark of what an owner that stays still has to take from the others. It is not on disk. */
   private final AtomicLongArray wanted = new AtomicLongArray(Slot.COUNT);
   private final AtomicInteger wanting = new AtomicInteger();
@@ -212,6 +214,15 @@ public final class SlotBook implements SlotStates {
     gainedIn.set(slot, epoch);
     accepted.set(slot, 0);
     changes.incrementAndGet();
+  }
+
+  public void onCopied(int slot, int records) {
+    copied.addAndGet(slot, records);
+  }
+
+  /** Unlike the number of keys, this also rises with tombstones, and with records that the store had before. */
+  public long copied(int slot) {
+    return copied.get(slot);
   }
 
   /** The operator accepts what the slot has lost so far. Any thread may call this. */

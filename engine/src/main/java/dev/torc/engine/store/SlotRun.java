@@ -87,7 +87,8 @@ final class SlotRun {
       case SlotStep.IsReady ready -> ready.apply(
           gained.getOrDefault(ready.slot(), database.book().gainedIn(ready.slot())),
           lacking(ready.slot()),
-          database.slots().counts().sum(List.of(new SlotRange(ready.slot(), ready.slot()))));
+          database.slots().counts().sum(List.of(new SlotRange(ready.slot(), ready.slot())))
+              + database.book().copied(ready.slot()));
       case SlotStep.Complete complete when wholeness(complete.slot()).isWhole() -> {
         var then = complete.applyToStaying(lacking(complete.slot()));
         then.ifPresent(more -> wanted.put(complete.slot(), more));

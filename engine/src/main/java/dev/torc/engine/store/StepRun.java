@@ -156,7 +156,9 @@ public final class StepRun {
       performRun(steps, merged.size(), steps.size(), tables, merged, Cause.DISK);
     } while (merged.size() < steps.size() && !isStalled);
     if (!isStalled) {
-      answers.add(SlotStep.Fill.answer(merged));
+      var answer = SlotStep.Fill.answer(merged);
+      database.book().onCopied(fill.slot(), answer instanceof StoreAnswer.Confirmed ? steps.size() : 0);
+      answers.add(answer);
     }
   }
 

@@ -9,9 +9,11 @@ import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.ReplicaStoreContract;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.database.Database;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,6 +64,18 @@ class RocksReplicaStoreTest extends ReplicaStoreContract {
     store = store();
     assertThat(one(store, new SlotStep.IsReady(1, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
     assertThat(one(store, new SlotStep.IsReady(2, 5))).isInstanceOf(StoreAnswer.Counted.class);
+  }
+
+  @Test
+  void aCopyThatAddsNoKeyShowsItsProgress() {
+    var store = store();
+    var fill = new SlotStep.Fill(List.of(new StoreStep.Merge(key("a"), foreign("v", 1))));
+    var question = new SlotStep.IsReady(fill.slot(), 5);
+    one(store, new SlotStep.Gain(fill.slot(), true, 5));
+    one(store, fill);
+    long before = ((StoreAnswer.Counted) one(store, question)).keys();
+    one(store, fill);
+    assertThat(((StoreAnswer.Counted) one(store, question)).keys()).isGreaterThan(before);
   }
 
   @Test
