@@ -1,5 +1,6 @@
 package dev.torc.verticles.gossip;
 
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.OperatorChange;
@@ -12,6 +13,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +71,9 @@ final class ConfiguredChanges {
     }
   }
 
-  void onTick(Topology topology, BiConsumer<TopologyRequest, Consumer<TopologyRequest.Result>> requests, Moment now) {
+  /** A node that has just started may not hear the others yet. So a refusal is final only if all members are up. */
+  void onTick(Topology topology, Predicate<NodeId> isUp,
+      BiConsumer<TopologyRequest, Consumer<TopologyRequest.Result>> requests, Moment now) {
     whenMade.onTick();
     release(requests, now);
     if (left.isEmpty() || now.steadyMillis() < nextMillis) {
@@ -83,12 +87,15 @@ final class ConfiguredChanges {
       end(change);
       return;
     }
+    boolean areAllUp = topology.members().stream().allMatch(it -> it.isDead() || isUp.test(it.id()));
     requests.accept(TopologyRequest.of(change, false), result -> {
       switch (result) {
         case TopologyRequest.Result.Made made -> {
           LOG.info("the topology follows the changed configuration: {}", change);
           end(change);
         }
+        case TopologyRequest.Result.Refused refused when !areAllUp ->
+          LOG.info("the changed configuration waits for other nodes: {}: {}", change, refused.why());
         case TopologyRequest.Result.Refused refused -> {
           LOG.warn("the changed configuration is not applied: {}: {}", change, refused.why());
           end(change);

@@ -111,7 +111,7 @@ public final class Topologies {
     latestUsers.ask(answer -> askForLatest(answer, now));
     unsaved.ifPresent(topology -> perform(List.of(new TopologyEffect.Follow(topology))));
     perform(agreement.onTick(now));
-    configured.onTick(agreement.topology(), this::propose, now);
+    configured.onTick(agreement.topology(), gossiper::alive, this::propose, now);
     publication.onUsers(configured.on(agreement.topology().users().table()));
     moveOn(now);
     callRoll(now);

@@ -153,8 +153,21 @@ class TopologiesTest {
     var changes = new ConfiguredChanges(List.of(new OperatorChange.Limit(1_000)), disk::write);
     disk.isFailing = true;
 
-    assertOneLaterWrite(
-        () -> changes.onTick(disk.topology, (request, result) -> result.accept(results.getFirst()), SystemClock.now()));
+    assertOneLaterWrite(() -> changes.onTick(disk.topology, id -> true,
+        (request, result) -> result.accept(results.getFirst()), SystemClock.now()));
+  }
+
+  @Test
+  void aRefusedConfigurationIsAskedForUntilAllMembersAreUp() {
+    var topology = TopologyExamples.cluster(3, 3);
+    var changes = new ConfiguredChanges(List.of(new OperatorChange.Weigh(SELF, 2)), disk::write);
+    var refused = new TopologyRequest.Result.Refused("too few");
+    var now = SystemClock.now();
+
+    changes.onTick(topology, SELF::equals, (request, result) -> result.accept(refused), now);
+    assertThat(disk.writes).isZero();
+    changes.onTick(topology, id -> true, (request, result) -> result.accept(refused), now.plus(60_000));
+    assertThat(disk.writes).isEqualTo(1);
   }
 
   @Test
