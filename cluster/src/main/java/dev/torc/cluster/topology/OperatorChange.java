@@ -125,6 +125,14 @@ public sealed interface OperatorChange extends TopologyChange {
     }
   }
 
+  /** Takes back the change of the member that is in progress in the epoch which this one meets. */
+  record Cancel(NodeId id) implements OperatorChange {
+    @Override
+    public Optional<Topology> on(Topology present) {
+      return present.member(id).flatMap(member -> Restore.cancelling(member).on(present));
+    }
+  }
+
   /** The member gets an earlier entry back. Slots that were handed over return. */
   record Restore(NodeId id, Before wanted) implements OperatorChange {
     /** Takes back the change of the member that is in progress, if there is one. */

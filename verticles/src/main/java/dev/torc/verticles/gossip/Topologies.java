@@ -200,8 +200,24 @@ public final class Topologies {
   void request(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
     if (agreement == null || !configured.holds(request, result, SystemClock.now().steadyMillis() + CHANGE_MILLIS)) {
       afterDetection(request.isForced() ? List.of() : Precautions.deadNode(request.change()).stream().toList(),
-          () -> propose(request, result));
+          () -> proposeOnLatest(request, result));
     }
+  }
+
+  /** This node may have missed an epoch. So a request that seems to change nothing asks the council first. */
+  private void proposeOnLatest(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
+    if (agreement == null || request.newcomer().isPresent() || !isPossible(request, agreement.topology(), refused -> {})
+        || request.change().on(agreement.topology()).isPresent()) {
+      propose(request, result);
+      return;
+    }
+    askForLatest(isAnswered -> {
+      if (isAnswered) {
+        propose(request, result);
+      } else {
+        result.accept(new TopologyRequest.Result.Unanswered());
+      }
+    }, SystemClock.now());
   }
 
   private void afterDetection(List<NodeId> dead, Runnable step) {

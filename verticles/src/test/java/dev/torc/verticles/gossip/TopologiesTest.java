@@ -123,6 +123,23 @@ class TopologiesTest {
   }
 
   @Test
+  void aChangeIsCancelledAlsoAtAMemberThatHasMissedIt() {
+    var node = memberOf(3);
+    var missed = new OperatorChange.Stand(THIRD, Standing.OUT).on(disk.topology).orElseThrow();
+    node.request(TopologyRequest.of(new OperatorChange.Cancel(THIRD), true), results::add);
+    node.onMessage(SECOND, new TopologyMessage.Chosen(missed));
+    assertThat(results).isEmpty();
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
+    node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
+    node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
+    node.onMessage(SECOND, new TopologyMessage.Accepted(lastQuestion()));
+
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Made.class);
+    assertThat(disk.topology.members()).allMatch(TopologyMember::isIn);
+  }
+
+  @Test
   void aMemberVotesOnlyAfterItHasStoredTheEpochBefore() {
     var node = memberOf(3);
     var next = CHANGE.change().on(disk.topology).orElseThrow();

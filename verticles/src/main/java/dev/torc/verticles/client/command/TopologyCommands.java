@@ -81,7 +81,7 @@ public final class TopologyCommands {
     } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
       shared.recover(nodes, context, Scopes.nextStep(result -> conclude(result, true, "", reply)));
     } else {
-      make(change(command, nodes.isEmpty() ? null : nodes.getFirst(), topology.get()), command.isForced(), reply);
+      make(change(command, nodes.isEmpty() ? null : nodes.getFirst()), command.isForced(), reply);
     }
   }
 
@@ -199,11 +199,11 @@ public final class TopologyCommands {
     return count == 0 && topology.terms().copies().centers().stream().anyMatch(it -> it.center().equals(center));
   }
 
-  private static OperatorChange change(KvCommand.Topology command, NodeId node, Topology topology) {
+  private static OperatorChange change(KvCommand.Topology command, NodeId node) {
     return switch (command.verb()) {
       case LEAVE -> new OperatorChange.Stand(node, Standing.OUT);
       case REMOVE -> new OperatorChange.Stand(node, Standing.DEAD);
-      case CANCEL -> OperatorChange.Restore.cancelling(topology.member(node).orElseThrow());
+      case CANCEL -> new OperatorChange.Cancel(node);
       case WEIGHT -> new OperatorChange.Weigh(node, (int) command.number());
       case PACE -> new OperatorChange.Limit(command.number());
       case SHOW, REPLICAS, PLACEMENT, RECOVER, ACCEPTLOSS, CANSTOP -> throw new IllegalArgumentException("no change");
