@@ -26,6 +26,8 @@ final class CoverCoordination extends CompositeCoordination {
   private static final int READ = 0;
   private static final int SWAP = 1;
   private static final int WRITE = 2;
+  private static final Outcome UNCOVERED = new Outcome.Uncertain(
+      "the write may have left a collection beside it, and was not repeated");
 
   private final Request.Write write;
   private final Outcome.Written first;
@@ -56,10 +58,13 @@ final class CoverCoordination extends CompositeCoordination {
     switch (outcome) {
       case Outcome.Found found -> onRead(found.record(), context);
       // A write with a lower rank may have changed the version. It leaves the collection to this one.
-      case Outcome.Swapped swapped when !swapped.isDone() && write.content().expiresAtMillis() != Content.NEVER
-          && leftMillis(context) > 1 -> {
+      case Outcome.Swapped swapped when !swapped.isDone() && expires() -> {
         onlySwaps = true;
-        start(context);
+        if (leftMillis(context) > 1) {
+          start(context);
+        } else {
+          finish(UNCOVERED, context);
+        }
       }
       case Outcome.Swapped swapped -> finish(swapped.isDone()
           ? new Outcome.Written(swapped.context().version().greatest(), first.existed(), swapped.context(),
@@ -67,14 +72,18 @@ final class CoverCoordination extends CompositeCoordination {
           : first, context);
       case Outcome.Refused refused when part == SWAP && refused.reason() == Outcome.Reason.WRONG_TYPE ->
         finish(first, context);
-      case Outcome.Refused refused when onlySwaps -> finish(first, context);
+      case Outcome.Refused refused when onlySwaps -> finish(expires() ? UNCOVERED : first, context);
       // Contention means that batches have written the key since the read.
       case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION ->
         writeAgain(context);
-      case Outcome.Refused refused ->
-        finish(new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated"), context);
+      case Outcome.Refused refused -> finish(UNCOVERED, context);
       default -> finish(outcome, context);
     }
+  }
+
+  /** Such a value hides a collection only until its expiry. */
+  private boolean expires() {
+    return write.content().expiresAtMillis() != Content.NEVER;
   }
 
   private void onRead(StoredRecord record, EventContext context) {

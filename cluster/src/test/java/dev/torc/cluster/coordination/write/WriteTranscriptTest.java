@@ -20,6 +20,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
 class WriteTranscriptTest extends Transcript {
@@ -125,6 +126,20 @@ class WriteTranscriptTest extends Transcript {
     assertThat(timeOut()).contains(reply(new Outcome.Uncertain(
         "an older value with a later time hides the write, and the write was not repeated in 1000 ms")));
     nothingIsOpen();
+  }
+
+  @Test
+  void aValueWithAnExpiryIsUncertainIfACollectionMayStayBesideIt() {
+    ask(Asked.write(KEY, Content.of(Bytes.of("v"), now.wallMillis() + 60_000), Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    stores(4, stored(record("v", 9, HLC + 8)));
+    var effects = new ArrayList<>(answers(5, new StoreAnswer.Merged(new Before(HLC, 8, true, true))));
+    for (int call = 7; call <= 12; call++) {
+      effects.addAll(answers(call, failed(StoreAnswer.Cause.DISK, "full")));
+    }
+    assertThat(effects).contains(
+        reply(new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated")));
   }
 
   @Test
