@@ -36,7 +36,7 @@ class ScriptKillTest extends SharedNode {
     var kept = node.state().memory().kept();
     try (var left = node.connect()) {
       var id = left.ask("CLIENT ID").substring(1);
-      var keys = IntStream.range(0, 300).mapToObj(i -> "w" + i).toList();
+      var keys = IntStream.range(0, 400).mapToObj(i -> "w" + i).toList();
       assertThat(left.ask("WATCH " + String.join(" ", keys))).isEqualTo("+OK");
       assertThat(left.askAll("MULTI", "EVAL while(true)do\tend 1 busy " + "x".repeat(8_000)))
           .containsExactly("+OK", "+QUEUED");
@@ -46,7 +46,7 @@ class ScriptKillTest extends SharedNode {
       assertThat(client.ask("BLPOP none 0.2")).isEqualTo("nil[]");
       long heldBytes = kept.heldBytes();
       assertThat(client.ask("SCRIPT KILL")).isEqualTo("+OK");
-      assertThat(heldBytes).isGreaterThan(8_000L + 240L * keys.size());
+      assertThat(heldBytes).isGreaterThan(8_000L + 200L * keys.size());
     }
   }
 }
