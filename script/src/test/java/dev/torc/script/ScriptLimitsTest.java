@@ -171,6 +171,13 @@ class ScriptLimitsTest {
     assertThat(Running.run("local s = ('x'):rep(1e5) " + use).end()).isEqualTo(End.MEMORY);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"cjson.decode_max_depth(1e9) cjson.decode(('['):rep(1e5))",
+      "cjson.encode_max_depth(1e9) local t = {} t[1] = t cjson.encode(t)"})
+  void noSettingLetsAScriptFillTheStackOfJava(String script) {
+    assertThat(Running.reply(script)).contains("(1001)");
+  }
+
   @Test
   void aLongDecimalNumberKeepsItsValue() {
     assertThat(Running.reply("local z = ('0'):rep(2000) return {z + 0, (z .. '7') + 0, ('7' .. z .. 'e-2000') + 0, "

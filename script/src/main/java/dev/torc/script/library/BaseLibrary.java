@@ -27,7 +27,10 @@ final class BaseLibrary {
   private static final LuaString TEXT = LuaString.constant("__tostring");
   /** The number of values that a library function may have in C. */
   static final int MAX_VALUES = 8000;
-  /** The depth of values that a library reads. Each level needs some of Java's stack. */
+  /**
+   * The depth of values that a library reads. Each level needs some of Java's stack. If the stack overflows while Java
+   * initialises a class, that class stays unusable for the whole node.
+   */
   static final int MAX_NESTING = 1000;
   private static final int MAX_HANDLER_ERRORS = 20;
   private static final int COMPILATION_STEPS = 50;

@@ -82,7 +82,7 @@ final class JsonDecoder {
   }
 
   private LuaTable readTable(int depth) {
-    if (depth > settings.decodingDepth) {
+    if (depth > Math.min(settings.decodingDepth, BaseLibrary.MAX_NESTING)) {
       throw in.error("Found too many nested data structures (" + depth + ") at character " + at);
     }
     boolean isArray = token == Token.T_ARR_BEGIN;

@@ -115,7 +115,7 @@ final class JsonEncoder {
   }
 
   private void addTable(LuaTable table, int depth) {
-    if (depth > settings.encodingDepth) {
+    if (depth > Math.min(settings.encodingDepth, BaseLibrary.MAX_NESTING)) {
       throw in.error("Cannot serialise, excessive nesting (" + depth + ")");
     }
     in.machine().spend(1);
