@@ -65,12 +65,20 @@ public final class MoveWatch implements BackgroundTask {
     private List<Integer> factors = List.of();
     /** The nodes that have not answered yet. */
     private final TreeSet<NodeId> asked = new TreeSet<>();
-    private long keys;
+    /** The last number of each node. Nodes copy at different rates, and a restart lowers the number. */
+    private final TreeMap<NodeId, Long> copied = new TreeMap<>();
     private long lastMillis;
 
     private Watched(long since, long now) {
       this.since = since;
       this.lastMillis = now;
+    }
+
+    /** Returns whether the node has made progress since its last answer. */
+    private boolean onCounted(NodeId node, long number) {
+      long before = copied.getOrDefault(node, 0L);
+      copied.put(node, number);
+      return number > before;
     }
   }
 
@@ -186,7 +194,7 @@ public final class MoveWatch implements BackgroundTask {
       watched.asked.remove(node);
       unanswered--;
       boolean isReady = answer instanceof StoreAnswer.Confirmed confirmed && confirmed.holds();
-      boolean hasMore = answer instanceof StoreAnswer.Counted counted && counted.keys() > watched.keys;
+      boolean hasMore = answer instanceof StoreAnswer.Counted counted && watched.onCounted(node, counted.keys());
       wereAllReady &= isReady;
       if (isReady) {
         // A look that another thread uses may have the present list.
@@ -198,7 +206,6 @@ public final class MoveWatch implements BackgroundTask {
         progressMillis.put(node, watched.lastMillis);
         // When the last slot is ready, the next step need not wait.
         nextLookMillis = wereAllReady && isFirst && unanswered == 0 ? 0 : nextLookMillis;
-        watched.keys = answer instanceof StoreAnswer.Counted counted ? counted.keys() : watched.keys;
       }
     });
   }

@@ -127,6 +127,25 @@ class MoveWatchTest {
   }
 
   @Test
+  void theSlowerOfTwoNewOwnersIsNotStuckWhileItCopies() {
+    var growing = moved(new OperatorChange.Replicate("", 3, false).on(cluster(3, 1)).orElseThrow());
+    int slot = growing.moving().next(0);
+    var newOwners = Move.mustBeReady(growing.owners().of(slot), growing.moving().of(slot), List.of(0));
+    assertThat(newOwners).hasSize(2);
+    var fast = newOwners.getFirst();
+    begin(growing);
+    context.answer(it -> new StoreAnswer.Counted(it.node().equals(fast) ? 1_000 : 0));
+    for (int keys = 1; keys <= 3; keys++) {
+      int stored = keys;
+      look(20_000);
+      assertThat(progress.isStuck(slot, growing.epoch())).isFalse();
+      context.answer(it -> it.node().equals(fast) ? new StoreAnswer.Confirmed(true) : new StoreAnswer.Counted(stored));
+    }
+    look(30_000);
+    assertThat(progress.isStuck(slot, growing.epoch())).isTrue();
+  }
+
+  @Test
   void aNodeWithoutASeatAsksNothing() {
     var other = new StepLog(node(4));
     other.follow(JOINING);
