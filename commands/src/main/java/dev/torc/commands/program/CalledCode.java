@@ -1,13 +1,11 @@
 package dev.torc.commands.program;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.Script;
 import dev.torc.script.ScriptException;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.ScriptResult;
 import dev.torc.script.code.CodeLimit;
-import dev.torc.script.host.End;
 import dev.torc.script.host.ScriptHost;
 import java.util.List;
 import java.util.Map;
@@ -54,8 +52,10 @@ final class CalledCode {
               .map(script -> hold(script.codeBytes(), (function, input, commands) -> script.run(input, commands)))
           : host.library(call.sha1(), text).map(library -> library::call);
     } catch (ScriptException wrong) {
-      return Optional
-          .of((function, input, commands) -> new ScriptResult(End.RAISED, RespValue.error(wrong.getMessage())));
+      // The client's node has compiled the code. So this is a limit, and a transaction fails as a whole.
+      return Optional.of((function, input, commands) -> {
+        throw new ProgramRun.Stopped(wrong.getMessage());
+      });
     }
   }
 

@@ -58,10 +58,10 @@ final class ProgramRun {
       EventClasses events, long nowMillis, long mostBytes, FollowedStreams followed) {}
 
   /** Ends the program with its message as the reply. A script cannot catch it. */
-  private static final class Stopped extends RuntimeException {
+  static final class Stopped extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private Stopped(String error) {
+    Stopped(String error) {
       super(error, null, false, false);
     }
   }
@@ -275,7 +275,8 @@ final class ProgramRun {
   private RespValue run(Program.Call call) {
     var user = program.user().flatMap(setting.host::user);
     if (user.isEmpty() && program.user().isPresent()) {
-      return ErrorCode.TRYAGAIN.error("the node that runs the script does not know the user " + program.user().get());
+      throw new Stopped(
+          ErrorCode.TRYAGAIN.text("the node that runs the script does not know the user " + program.user().get()));
     }
     int savepoint = keyspace.savepoint();
     sha1 = call.sha1();

@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ProgramRunnerTest {
+  /** Compiled, it takes more than half of the limit. */
+  private static final String LARGE_CODE = ("do local a" + ",a".repeat(199) + " end ").repeat(900);
+
   private final Executing node = new Executing();
 
   // ---- requests
@@ -252,6 +255,17 @@ class ProgramRunnerTest {
 
     node.mostBytes = ProgramRunner.ANY_BYTES;
     assertThat(node.ask(call)).isEqualTo(":8000000");
+  }
+
+  @Test
+  void aTransactionAppliesNothingIfTheNodeCannotStartItsScript() {
+    var ofStranger = new Program(RespVersion.RESP2, 0, Optional.of(Bytes.of("new")),
+        multi(words("INCR n"), node.script("return 1")));
+
+    assertThat(Executing.text(node.run(List.of(ofStranger)).getFirst())).startsWith("-TRYAGAIN");
+    assertThat(node.ask(multi(words("INCR n"), node.script(LARGE_CODE), node.script(LARGE_CODE + "return"))))
+        .startsWith("-ERR the compiled code needs more than");
+    assertThat(node.ask("EXISTS n")).isEqualTo(":0");
   }
 
   // ---- WATCH

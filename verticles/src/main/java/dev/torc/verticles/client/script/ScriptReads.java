@@ -2,6 +2,7 @@ package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.Scopes;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The reads of stored code on one event loop. Each holds a text of unknown size, so few run at once, and calls of one
@@ -76,5 +78,11 @@ final class ScriptReads<T> {
       waiters.forEach(it -> it.scope.resume(() -> answer.accept(it)));
       startNext();
     }
+  }
+
+  /** Whether the error of a read or a compilation says nothing about the code. */
+  static boolean isTemporary(RespValue error) {
+    return error instanceof RespValue.Error(var text)
+        && Stream.of(ErrorCode.values()).anyMatch(code -> code.retried() && text.startsWith(code.text("")));
   }
 }

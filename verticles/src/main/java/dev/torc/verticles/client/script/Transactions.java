@@ -180,8 +180,8 @@ final class Transactions {
           onlyReads &= found.call().isReadOnly();
           next.run();
         }, error -> {
-          if (by.requestId().isPresent()) {
-            // All attempts share one reply, and the node of another attempt may have the code.
+          if (by.requestId().isPresent() || ScriptReads.isTemporary(error)) {
+            // Another attempt may find the code. With an id, all attempts would also share one reply.
             place.answer(error);
             return;
           }
