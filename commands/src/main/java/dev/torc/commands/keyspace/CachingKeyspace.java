@@ -284,6 +284,16 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public void onKilled() {
+    inner.onKilled();
+  }
+
+  @Override
+  public boolean wasKilled() {
+    return inner.wasKilled();
+  }
+
+  @Override
   public void onProgram() {
     inner.onProgram();
   }

@@ -125,6 +125,14 @@ public interface Keyspace {
   /** The next program begins. If the run is not aside, each method may end it once the program has worked too much. */
   default void onProgram() {}
 
+  /** SCRIPT KILL has ended the present program. */
+  default void onKilled() {}
+
+  /** Whether the present program was killed in an earlier run of its request. */
+  default boolean wasKilled() {
+    return false;
+  }
+
   /**
    * Counts work that the keyspace cannot see, before it is done. One unit takes about a microsecond.
    *

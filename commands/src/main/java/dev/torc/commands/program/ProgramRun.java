@@ -48,6 +48,7 @@ final class ProgramRun {
   /** Beyond so many events, one for each key is enough to wake its waiting clients, one after the other. */
   private static final int MOST_WAKING_EVENTS = 256;
   private static final String NOTHING_WRITTEN = "; nothing was written";
+  private static final String KILLED = "ERR Script killed by user with SCRIPT KILL" + NOTHING_WRITTEN;
   private static final String TOO_LATE = "ERR the scripts of the transaction ran too long together and were stopped; "
       + "none of its commands was applied";
   private static final String OVERDUE = "ERR the commands of the script or transaction ran longer than request.timeout"
@@ -110,6 +111,9 @@ final class ProgramRun {
     List<AddedEntries> entries = List.of();
     try {
       keyspace.onProgram();
+      if (keyspace.wasKilled()) {
+        throw new Stopped(KILLED);
+      }
       run();
       entries = setting.followed.take(keyspace.writtenBytes() - firstBytes,
           () -> new CommandRun(keyspace, input(false), interpreter.limits()));
@@ -290,7 +294,7 @@ final class ProgramRun {
     refuseIfRepeated(ended.end() == End.MEMORY);
     keyspace.checkpoint(ended.end() == End.MEMORY);
     if (ended.end() == End.TIME && setting.host.isKilled()) {
-      throw new Stopped("ERR Script killed by user with SCRIPT KILL" + NOTHING_WRITTEN);
+      throw new Stopped(KILLED);
     }
     if (program.work() instanceof Program.Transaction && (ended.end() == End.TIME || isOver())) {
       throw new Stopped(TOO_LATE);
@@ -319,12 +323,16 @@ final class ProgramRun {
 
   /** Whether a script must end. */
   boolean isOver() {
+    if (setting.host.isKilled()) {
+      keyspace.onKilled();
+      return true;
+    }
     long nanos = setting.host.nanos();
     long tookNanos = nanos - startNanos;
     keyspace.checkpoint(tookNanos > SHORT_WITH_WAITS_NANOS
         || (tookNanos > SHORT_NANOS && tookNanos - setting.host.waitedNanos() > SHORT_NANOS));
     long lateNanos = nanos - scriptsEndNanos;
-    return lateNanos > 0 && lateNanos > setting.host.waitedNanos() || setting.host.isKilled();
+    return lateNanos > 0 && lateNanos > setting.host.waitedNanos();
   }
 
   /** A denial is reported also if its script fails. */

@@ -49,4 +49,17 @@ class ScriptKillTest extends SharedNode {
       assertThat(heldBytes).isGreaterThan(8_000L + 200L * keys.size());
     }
   }
+
+  @Test
+  void aKilledScriptDoesNotRunAgainIfItsKeyHasChanged() {
+    try (var script = node.connect()) {
+      script.send("EVAL_RO if(not(redis.call('get',KEYS[1])))then\twhile(true)do\tend\tend\treturn(7) 1 flag");
+      assertThat(client.ask("BLPOP none 1.5")).isEqualTo("nil[]");
+      assertThat(client.ask("SET flag 1")).isEqualTo("+OK");
+
+      assertThat(client.ask("SCRIPT KILL")).isEqualTo("+OK");
+
+      assertThat(script.read()).startsWith("-ERR Script killed by user");
+    }
+  }
 }

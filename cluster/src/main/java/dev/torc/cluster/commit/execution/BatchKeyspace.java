@@ -26,6 +26,7 @@ import dev.torc.protocol.command.ListCommand.Side;
 import dev.torc.protocol.command.option.Glob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
@@ -94,6 +95,9 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private long work;
   private long nextCheckpointWork;
   private Counts before;
+  private int program;
+  /** The numbers of the killed programs. Null unless the request runs aside, because only such a one can be killed. */
+  BitSet killed;
   private boolean callsScripts;
   private final Deque<KeyName> latest = new ArrayDeque<>(0);
   /** Those that are not in {@link #touched}. */
@@ -564,7 +568,18 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   @Override
+  public void onKilled() {
+    killed.set(program);
+  }
+
+  @Override
+  public boolean wasKilled() {
+    return killed != null && killed.get(program);
+  }
+
+  @Override
   public void onProgram() {
+    program++;
     before = new Counts(work, touched.size() + furtherKeys, elements, bytes);
   }
 

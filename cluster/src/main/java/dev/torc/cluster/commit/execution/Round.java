@@ -13,6 +13,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,6 +108,8 @@ public final class Round<J> {
   private final Map<Integer, List<Key>> torn = new TreeMap<>();
   private final Set<Integer> overlong = new TreeSet<>();
   private List<Group<J>> groups = List.of();
+  /** Null unless the round runs aside. */
+  private BitSet killed;
 
   public Round(List<Job<J>> jobs, Setting setting, CopyCache cache) {
     this(jobs, setting, cache, Lane.UNLIMITED);
@@ -133,6 +136,7 @@ public final class Round<J> {
     cache.apply(changes);
     var reads = new StoreReads(store, isOver);
     var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
+    keyspace.killed = killed;
     long bytes = 0;
     while (done.size() < jobs.size()
         && (done.isEmpty() || (overlong.isEmpty() && bytes < ENOUGH_BYTES && !isOver.getAsBoolean()))) {
@@ -150,6 +154,12 @@ public final class Round<J> {
     groups = lane.pieces().isPresent() && keyspace.isLarge()
         ? List.of(packed(keyspace, lane.pieces().get()))
         : groups(keyspace);
+  }
+
+  /** @param programs those of the only request that were killed. The run adds to them */
+  public Round<J> withKilled(BitSet programs) {
+    killed = programs;
+    return this;
   }
 
   private boolean awaitsDisk(Job<J> job, Predicate<Key> isCold, StoreReads reads) {

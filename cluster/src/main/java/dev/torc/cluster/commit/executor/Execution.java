@@ -22,6 +22,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -97,6 +98,8 @@ final class Execution extends CompositeCoordination {
   /** Whether it is among the {@link LongRequests}. */
   boolean isAside;
   boolean callsScripts;
+  /** Its programs that SCRIPT KILL has ended, and that no further run begins. Only a round of it writes them. */
+  final BitSet killed = new BitSet(0);
 
   /** Whether one of its runs has written. A read does that if it removes what has expired. */
   boolean hasWritten;

@@ -284,7 +284,7 @@ public final class Executor {
       return Place.of(key, levels.requirements().replicas(key), levels.ring());
     }, execution.request.anchor()));
     return new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
-        new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas));
+        new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas)).withKilled(execution.killed);
   }
 
   /** Reads a {@linkplain Round#isRemote remote} key for a round that waits for the answer. */

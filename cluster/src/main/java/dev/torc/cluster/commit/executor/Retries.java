@@ -144,7 +144,9 @@ final class Retries {
     int anchor = execution.request.anchor();
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
     // A long read claims its keys from now on. Another executor would begin without a claim again.
-    boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads());
+    // It would also begin a killed script again.
+    boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads())
+        || !execution.killed.isEmpty();
     if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !stays) {
       execution.answer(
           new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
