@@ -30,4 +30,23 @@ class StoredFunctionsTest {
       assertThat(client.ask("FCALL large 0")).isEqualTo(":7");
     }
   }
+
+  @Test
+  void aTransactionThatHasBegunChangesItsFunctionsAlsoAfterItsClientHasLeft() {
+    try (var node = OneNode.start(directory, Map.of("request.timeout", "1 s"));
+        var client = node.connect();
+        var left = node.connect()) {
+      var id = left.ask("CLIENT ID").substring(1);
+      client.ask("SUBSCRIBE steps");
+      // The endless library takes 5 s to fail.
+      left.sendRaw("MULTI\r\nPUBLISH steps first\r\nFUNCTION LOAD \"#!lua name=slow\\nwhile true do end\"\r\n"
+          + load("late", 0) + "PUBLISH steps last\r\nEXEC\r\n");
+      assertThat(client.read()).contains("first");
+      try (var other = node.connect()) {
+        assertThat(other.ask("CLIENT KILL ID " + id)).isEqualTo(":1");
+        assertThat(client.read()).contains("last");
+        assertThat(other.ask("FCALL late 0")).isEqualTo(":7");
+      }
+    }
+  }
 }

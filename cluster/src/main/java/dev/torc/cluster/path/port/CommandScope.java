@@ -48,6 +48,11 @@ public abstract class CommandScope {
   /** The command enters its line, which is admitted by itself. No command holds a ticket while it waits for one. */
   public void onLine() {}
 
+  /** Whether other commands of its transaction have run. It then begins even if its client has left. */
+  public boolean completesTransaction() {
+    return false;
+  }
+
   /** A request is about to end. */
   public void onSpent(Spent spent) {}
 

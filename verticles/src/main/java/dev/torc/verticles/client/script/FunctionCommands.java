@@ -236,7 +236,7 @@ final class FunctionCommands {
       if (caller.isHeld()) {
         // With afterOutput, a client that reads no replies would stop all changes.
         context.owner().setTimer(HELD_POLL_MILLIS, timer -> start());
-      } else if (caller.isAbandoned()) {
+      } else if (caller.isAbandoned() && !command.completesTransaction()) {
         end(() -> reply.accept(OutcomeReplies.CLIENT_HAS_LEFT));
       } else {
         resume(() -> work.accept(answer -> end(() -> reply.accept(answer))));

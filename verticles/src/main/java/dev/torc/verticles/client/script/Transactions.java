@@ -8,6 +8,7 @@ import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
@@ -269,7 +270,7 @@ final class Transactions {
     private void runLater(List<RespValue> replies) {
       InTurn.run(later.size(), (number, next) -> {
         var it = later.get(number);
-        runAlone(own -> others.run(it.command, connection, by, own), answer -> {
+        runAlone(true, own -> others.run(it.command, connection, by, own), answer -> {
           if (!it.isOfScript) {
             replies.set(it.step, counted(answer, by));
           }
@@ -280,10 +281,16 @@ final class Transactions {
   }
 
   /** A command that finds no memory has that error as its reply. Those before it have run, so EXEC is not refused. */
-  private static void runAlone(Consumer<Consumer<RespValue>> command, Consumer<RespValue> reply) {
+  private static void runAlone(boolean followsOthers, Consumer<Consumer<RespValue>> command,
+      Consumer<RespValue> reply) {
     var exec = Scopes.current();
     var alone = new CommandScope(Scopes.ofThread()) {
       private boolean hasEnded;
+
+      @Override
+      public boolean completesTransaction() {
+        return followsOthers;
+      }
 
       @Override
       public void resume(Action step) {
@@ -325,7 +332,11 @@ final class Transactions {
     var terms = new ConnectionTerms[] {by};
     var replies = new ArrayList<RespValue>();
     InTurn.run(commands.size(),
-        (step, next) -> runAlone(own -> others.run(commands.get(step), connection, terms[0], own), answer -> {
+        (step, next) -> runAlone(step > 0, own -> others.run(commands.get(step), connection, terms[0], own), answer -> {
+          if (step == 0 && OutcomeReplies.CLIENT_HAS_LEFT.equals(answer) && connection.isAbandoned()) {
+            reply.accept(answer);
+            return;
+          }
           replies.add(commands.size() == 1 ? answer : counted(answer, by));
           // The connection reads no command before the reply to EXEC. So only this transaction has changed its terms.
           terms[0] = connection.session().terms().withMemory(by.memory());
