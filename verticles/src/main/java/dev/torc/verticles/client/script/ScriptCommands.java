@@ -40,7 +40,7 @@ public final class ScriptCommands {
     this.keys = keys;
     this.interpreter = interpreter;
     this.scripts = new StoredScripts(interpreter.scripts(), interpreter.threads(), requests, node.requirements(),
-        node.memory(), context);
+        node.memory(), context, node.config().request().timeoutMillis());
     this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, node.requirements(),
         context,
         node.config().client().maxBulkBytes());

@@ -10,33 +10,49 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
  * The reads of stored code on one event loop. Each holds a text of unknown size, so few run at once, and calls of one
  * name share a read. A call shares only a read that starts after it, so it finds all code that was loaded.
+ *
+ * <p>
+ * While reads succeed, a call waits for its turn. If a read fails, the calls that have waited for the timeout fail too.
  */
 final class ScriptReads<T> {
   static final int MAX_OPEN = 2;
+  static final RespValue OVERDUE = ErrorCode.BUSY
+      .error("the script has waited for request.timeout behind reads of scripts that fail, try again later");
 
   /** Calls one of the two consumers, once. */
   interface Reader<T> {
     void read(Bytes name, Consumer<T> next, Consumer<RespValue> failed);
   }
 
-  private record Waiter<T>(CommandScope scope, Consumer<T> next, Consumer<RespValue> failed) {}
+  private record Waiter<T>(CommandScope scope, Consumer<T> next, Consumer<RespValue> failed, long sinceNanos) {}
 
   private final Reader<T> reader;
+  private final LongSupplier nanos;
+  private final long timeoutMillis;
   private final SequencedMap<Bytes, List<Waiter<T>>> waiting = new LinkedHashMap<>();
   private int open;
   private boolean isStarting;
 
+  /** For a single name, whose calls wait for at most one other read. */
   ScriptReads(Reader<T> reader) {
+    this(reader, () -> 0, Long.MAX_VALUE);
+  }
+
+  ScriptReads(Reader<T> reader, LongSupplier nanos, long timeoutMillis) {
+    this.nanos = nanos;
+    this.timeoutMillis = timeoutMillis;
     this.reader = reader;
   }
 
   void read(Bytes name, Consumer<T> next, Consumer<RespValue> failed) {
-    waiting.computeIfAbsent(name, absent -> new ArrayList<>()).add(new Waiter<>(Scopes.current(), next, failed));
+    waiting.computeIfAbsent(name, absent -> new ArrayList<>())
+        .add(new Waiter<>(Scopes.current(), next, failed, nanos.getAsLong()));
     startNext();
   }
 
@@ -51,11 +67,19 @@ final class ScriptReads<T> {
         var first = waiting.pollFirstEntry();
         open++;
         var read = new SharedRead(first.getValue());
-        read.resume(() -> reader.read(first.getKey(), known -> read.end(it -> it.next.accept(known)),
-            error -> read.end(it -> it.failed.accept(error))));
+        read.resume(() -> reader.read(first.getKey(), known -> read.end(it -> it.next.accept(known)), read::fail));
       }
     } finally {
       isStarting = false;
+    }
+  }
+
+  /** The calls of one name have the time of the first one. */
+  private void failOverdue() {
+    long nowNanos = nanos.getAsLong();
+    while (!waiting.isEmpty()
+        && (nowNanos - waiting.firstEntry().getValue().getFirst().sinceNanos) / 1_000_000 >= timeoutMillis) {
+      waiting.pollFirstEntry().getValue().forEach(it -> it.scope.resume(() -> it.failed.accept(OVERDUE)));
     }
   }
 
@@ -71,6 +95,13 @@ final class ScriptReads<T> {
     @Override
     public void onFault(Throwable fault) {
       end(it -> it.scope.onFault(fault));
+    }
+
+    void fail(RespValue error) {
+      if (isTemporary(error)) {
+        failOverdue();
+      }
+      end(it -> it.failed.accept(error));
     }
 
     void end(Consumer<Waiter<T>> answer) {

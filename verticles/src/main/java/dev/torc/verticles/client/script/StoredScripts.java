@@ -22,6 +22,7 @@ import dev.torc.script.ScriptException;
 import dev.torc.script.code.CodeLimit;
 import dev.torc.script.value.Sha1;
 import dev.torc.verticles.loop.NodeMemory;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.Arrays;
 import java.util.List;
@@ -52,20 +53,21 @@ final class StoredScripts {
   private final Requirements requirements;
   private final NodeMemory memory;
   private final Context context;
-  private final ScriptReads<Scripts.Known> reads = new ScriptReads<>(this::fetch);
+  private final ScriptReads<Scripts.Known> reads;
   /** Clients of EVAL send the same text again and again. Null before the first one. */
   private Bytes lastText;
   private String lastSha1;
 
   /** @param context the event loop */
   StoredScripts(Scripts scripts, ScriptThreads threads, Requests requests, Requirements requirements, NodeMemory memory,
-      Context context) {
+      Context context, long timeoutMillis) {
     this.memory = memory;
     this.scripts = scripts;
     this.threads = threads;
     this.requests = requests;
     this.requirements = requirements;
     this.context = context;
+    this.reads = new ScriptReads<>(this::fetch, SystemClock::nanos, timeoutMillis);
   }
 
   /** Adds the script to the cache of this node. */

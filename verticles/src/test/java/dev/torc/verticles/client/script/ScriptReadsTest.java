@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -87,5 +88,21 @@ class ScriptReadsTest {
     refusesAtOnce = true;
     open.forEach(failed -> failed.accept(RespValue.ZERO));
     assertThat(answers).hasSize(50_000);
+  }
+
+  @Test
+  void overdueCallsWaitOnlyWhileReadsSucceed() {
+    var nanos = new AtomicLong();
+    var timed = new ScriptReads<Bytes>((sha, next, failed) -> open.add(failed), nanos::get, 2_000);
+    IntStream.range(0, 100).forEach(i -> timed.read(Bytes.of("s" + i), known -> {}, answers::add));
+    nanos.set(2_000_000_000);
+    timed.read(Bytes.of("new"), known -> {}, answers::add);
+
+    open.removeFirst().accept(RespValue.error("NOSCRIPT none"));
+    assertThat(answers).hasSize(1);
+    open.removeFirst().accept(RespValue.error("CLUSTERDOWN no answer"));
+
+    assertThat(answers).hasSize(101 - ScriptReads.MAX_OPEN).contains(ScriptReads.OVERDUE);
+    assertThat(open).hasSize(ScriptReads.MAX_OPEN);
   }
 }
