@@ -50,7 +50,7 @@ final class CalledCode {
       return call.function().isEmpty()
           ? host.script(call.sha1(), text)
               .map(script -> hold(script.codeBytes(), (function, input, commands) -> script.run(input, commands)))
-          : host.library(call.sha1(), text).map(library -> library::call);
+          : library(call.sha1(), text);
     } catch (ScriptException wrong) {
       // The client's node has compiled the code. So this is a limit, and a transaction fails as a whole.
       return Optional.of((function, input, commands) -> {
@@ -59,7 +59,13 @@ final class CalledCode {
     }
   }
 
-  /** Only a stored script can exceed the limit alone, and it still runs. Libraries are limited when they are loaded. */
+  /** The libraries of the node are limited when they are loaded. Other versions exist only for this request. */
+  private Optional<Code> library(String sha1, Optional<Bytes> text) {
+    return host.library(sha1, Optional.empty()).<Code>map(library -> library::call)
+        .or(() -> host.library(sha1, text).map(library -> hold(library.codeBytes(), library::call)));
+  }
+
+  /** Only stored code can exceed the limit alone, and it still runs. */
   private Code hold(long bytes, Code code) {
     if (CodeLimit.NEW.allows(bytes)) {
       // A node with more memory may have accepted the first script.

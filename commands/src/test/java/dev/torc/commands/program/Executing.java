@@ -11,7 +11,11 @@ import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;
+import dev.torc.script.ScriptInput;
+import dev.torc.script.code.CodeLimit;
+import dev.torc.script.host.ScriptHost;
 import dev.torc.script.value.Sha1;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +112,11 @@ final class Executing implements ProgramHost {
 
   @Override
   public Optional<FunctionLibrary> library(String sha1, Optional<Bytes> text) {
-    return Optional.empty();
+    var input = new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, 32 << 20);
+    // A load only asks whether its time is over.
+    var loading = (ScriptHost) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ScriptHost.class},
+        (proxy, method, arguments) -> false);
+    return text.map(it -> FunctionLibrary.load(it, CodeLimit.NONE, input, loading));
   }
 
   @Override

@@ -268,6 +268,16 @@ class ProgramRunnerTest {
     assertThat(node.ask("EXISTS n")).isEqualTo(":0");
   }
 
+  @Test
+  void versionsOfALibraryThatTheNodeLacksShareTheLimitOfCode() {
+    var text = "#!lua name=a\nredis.register_function('f', function() " + LARGE_CODE + "return 7 end) --";
+    var first = new Program.Call(node.script(text + 1).sha1(), "f", false, List.of(), List.of());
+    var second = new Program.Call(node.script(text + 2).sha1(), "f", false, List.of(), List.of());
+
+    assertThat(node.ask(multi(first, first))).isEqualTo("*2 :7 :7");
+    assertThat(node.ask(multi(first, second))).startsWith("-ERR the compiled code needs more than");
+  }
+
   // ---- WATCH
 
   @ParameterizedTest
