@@ -51,6 +51,6 @@ final class FunctionSpecs {
         words -> new FunctionCommand.Stats());
     function.row("KILL", 2,
         "noscript allow_busy @scripting tip:request_policy:all_shards tip:response_policy:one_succeeded",
-        KeyRange.NONE, "7.0.0", "O(1)", "Ends the functions that this node runs.", words -> new FunctionCommand.Kill());
+        KeyRange.NONE, "7.0.0", "O(1)", "Ends the long functions on all nodes.", words -> new FunctionCommand.Kill());
   }
 }

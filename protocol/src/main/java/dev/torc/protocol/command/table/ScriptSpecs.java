@@ -45,6 +45,6 @@ final class ScriptSpecs {
         "O(N) with N being the number of scripts.", "Makes all nodes forget all scripts.", ScriptParsing::flush);
     script.row("KILL", 2,
         "noscript allow_busy @scripting tip:request_policy:all_shards tip:response_policy:one_succeeded",
-        KeyRange.NONE, "2.6.0", "O(1)", "Ends the scripts that this node runs.", words -> new ScriptCommand.Kill());
+        KeyRange.NONE, "2.6.0", "O(1)", "Ends the long scripts on all nodes.", words -> new ScriptCommand.Kill());
   }
 }
