@@ -312,4 +312,9 @@ public final class CachingKeyspace implements Keyspace {
   public long heldBytes() {
     return inner.heldBytes();
   }
+
+  @Override
+  public long keyNameBytes() {
+    return inner.keyNameBytes();
+  }
 }

@@ -156,6 +156,11 @@ public interface Keyspace {
   /** About the memory that the reads and writes of the current request take until they are committed. */
   long heldBytes();
 
+  /** The names of the keys that the current request has read or written, if they are held until its commit. */
+  default long keyNameBytes() {
+    return 0;
+  }
+
   // ---- The key of each method below is a collection that exists.
 
   int count(KeyName key);

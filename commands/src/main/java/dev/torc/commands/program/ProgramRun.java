@@ -376,10 +376,11 @@ final class ProgramRun {
   private void checkWrites() {
     boolean hasTooManyBytes = keyspace.writtenBytes() - firstBytes > writtenLimit(false);
     refuseIfRepeated(hasTooManyBytes);
-    if (!hasTooManyBytes && keyspace.writtenRecords() - firstRecords <= ProgramLimits.MOST_RECORDS) {
+    boolean writesFit = !hasTooManyBytes && keyspace.writtenRecords() - firstRecords <= ProgramLimits.MOST_RECORDS;
+    if (writesFit && keyspace.keyNameBytes() <= ProgramLimits.MOST_WRITTEN_BYTES) {
       return;
     }
-    long largeBytes = sha1 == null ? 0 : largeBatchBytes();
+    long largeBytes = sha1 == null && !writesFit ? 0 : largeBatchBytes();
     if (keyspace.heldBytes() > largeBytes) {
       var subject = program.work() instanceof Program.Transaction
           ? Errors.TRANSACTION_TOO_LARGE + "; it"

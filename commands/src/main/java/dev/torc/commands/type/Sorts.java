@@ -14,6 +14,9 @@ import java.util.Optional;
 
 /** SORT and SORT_RO. */
 public record Sorts(CommandRun run) {
+  /** The greatest value of client.max-key. A longer name has no key, so it stays out of the batch. */
+  private static final int MAX_KEY_BYTES = 64 << 10;
+
   public RespValue sort(CollectionCommand.Sort sort) {
     var key = run.key(sort.key());
     var root = run.read(key);
@@ -37,6 +40,9 @@ public record Sorts(CommandRun run) {
   /** A key of another type has no value. */
   private Optional<Bytes> value(Sorter.Reference reference) {
     var key = run.key(run.counted(reference.key()));
+    if (key.name().size() > MAX_KEY_BYTES) {
+      return Optional.empty();
+    }
     var type = reference.field().isPresent() ? ValueType.HASH : ValueType.STRING;
     var root = run.whole(key, run.read(key)).filter(it -> it.type() == type);
     var value = type == ValueType.STRING

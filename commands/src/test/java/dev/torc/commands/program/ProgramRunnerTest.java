@@ -221,6 +221,18 @@ class ProgramRunnerTest {
   }
 
   @Test
+  void longNamesOfFewKeysCountInTheLimitOfAProgram() {
+    node.keyspace = (Keyspace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Keyspace.class},
+        (proxy, method, arguments) -> switch (method.getName()) {
+          case "keyNameBytes", "heldBytes" -> ProgramLimits.MOST_WRITTEN_BYTES + 1;
+          default -> method.invoke(node.memory, arguments);
+        });
+
+    assertThat(node.ask(node.script("return redis.pcall('get', 'k')"))).contains("needs more than");
+    assertThat(node.ask(multi(words("GET k")))).contains("needs more than");
+  }
+
+  @Test
   void theRepliesOfATransactionCountWhileTheyGrow() {
     node.ask("SETRANGE v 999999 x");
     var steps = new ArrayList<Program.Step>(Collections.nCopies(6_000, words("GET v")));

@@ -74,7 +74,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private record Savepoint(int undos, long bytes, long elements) {}
 
   /** What the request had counted when its present program began. */
-  private record Counts(long work, long keys, long elements, long bytes) {}
+  private record Counts(long work, long keys, long elements, long bytes, long keyBytes) {}
 
   private final Reads reads;
   private final long nowMillis;
@@ -91,6 +91,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private int epoch;
   private long bytes;
   private long savedBytes;
+  private long keyBytes;
   private long elements;
   private long work;
   private long nextCheckpointWork;
@@ -135,6 +136,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     savepoints.clear();
     bytes = 0;
     savedBytes = 0;
+    keyBytes = 0;
     elements = 0;
     lastName = null;
     callsScripts = false;
@@ -187,9 +189,13 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     var pieces = reads.lane().pieces();
     if (touched.size() < KEPT_KEYS || pieces.isEmpty()) {
       touched.add(state);
+      keyBytes += name.name().size();
       return;
     }
-    furtherKeys += pieces.get().hasRead(state.copy.key) ? 0 : 1;
+    if (!pieces.get().hasRead(state.copy.key)) {
+      furtherKeys++;
+      keyBytes += name.name().size();
+    }
     latest.add(name);
     if (latest.size() > KEPT_KEYS) {
       var eldest = latest.poll();
@@ -580,7 +586,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public void onProgram() {
     program++;
-    before = new Counts(work, touched.size() + furtherKeys, elements, bytes);
+    before = new Counts(work, touched.size() + furtherKeys, elements, bytes, keyBytes);
   }
 
   @Override
@@ -598,18 +604,25 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     long written = elements - before.elements;
     // A key with one large value gains nothing from pieces.
     reads.checkpoint(isLong || work - before.work > SHORT_WORK || keys > SHORT_KEYS || written > SHORT_ELEMENTS
-        || (bytes - before.bytes > SHORT_BYTES && keys + written > 2));
+        || (bytes - before.bytes > SHORT_BYTES && keys + written > 2) || keyBytes - before.keyBytes > SHORT_BYTES);
   }
 
   /** Whether one step with all its keys would hold up a replica. */
   boolean isLarge() {
-    return furtherKeys > 0 || elements > SHORT_ELEMENTS || bytes > SHORT_BYTES;
+    return furtherKeys > 0 || elements > SHORT_ELEMENTS || bytes > SHORT_BYTES || keyBytes > SHORT_BYTES;
   }
 
   @Override
   public long heldBytes() {
-    return 2 * writtenBytes() + KEY_BYTES * states.size() + ELEMENT_BYTES * elements + PACKED_BYTES * furtherKeys
+    long held = 2 * writtenBytes() + KEY_BYTES * states.size() + ELEMENT_BYTES * elements + PACKED_BYTES * furtherKeys
         + reads.lane().pieces().map(PieceWriter::bytes).orElse(0L);
+    // The sizes above hold for short names. A piece has a second copy of a name.
+    return Math.max(held, 2 * keyBytes);
+  }
+
+  @Override
+  public long keyNameBytes() {
+    return keyBytes;
   }
 
   // ---- Savepoints.
