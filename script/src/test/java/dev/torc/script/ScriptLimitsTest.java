@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.script.host.End;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,18 @@ class ScriptLimitsTest {
       "cjson.encode_max_depth(1e9) local t = {} t[1] = t cjson.encode(t)"})
   void noSettingLetsAScriptFillTheStackOfJava(String script) {
     assertThat(Running.reply(script)).contains("(1001)");
+  }
+
+  @Test
+  void nestedAssignmentsNeedLittleOfTheStackOfJava() throws Exception {
+    var script = new StringBuilder("local a ");
+    for (int depth = 0; depth < 97; depth++) {
+      script.append("a,".repeat(194 - 2 * depth)).append("a = function() ");
+    }
+    var run = new FutureTask<String>(() -> Running.reply(script + "end ".repeat(97) + "return 1"));
+    Thread.ofPlatform().stackSize(512 << 10).start(run);
+
+    assertThat(run.get()).isEqualTo("1");
   }
 
   @Test

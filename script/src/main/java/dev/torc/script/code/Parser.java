@@ -396,39 +396,45 @@ public final class Parser {
     if (e.kind == Kind.CALL) {
       function.replace(e.info, Instruction.setC(function.instruction(e.info), 1));
     } else {
-      assignment(new Target(null, e), 1);
+      assignment(e);
     }
   }
 
-  private void assignment(Target target, int count) {
-    switch (target.variable.kind) {
-      case LOCAL, UPVALUE, GLOBAL, INDEXED -> {
-        // Can be assigned.
-      }
-      default -> throw lexer.error("syntax error");
-    }
-    if (skipIf(',')) {
+  /** It has no recursion, because the variables of nested assignments would fill Java's stack. */
+  private void assignment(Operand first) {
+    var target = target(null, first);
+    int count = 1;
+    while (skipIf(',')) {
       var next = expressions.primary();
       if (next.kind == Kind.LOCAL) {
         keepOldValue(target, next.info);
       }
       function.checkLimit(count, MAX_LEVELS - levels, "variables in assignment");
-      assignment(new Target(target, next), count + 1);
-    } else {
-      skip('=');
-      var last = expressions.read();
-      int given = 1 + expressions.readFurther(last);
-      if (given == count) {
-        code.takeOne(last);
-        code.store(target.variable, last);
-        return;
-      }
-      fit(count, given, last);
-      if (given > count) {
-        function.free -= given - count;
-      }
+      target = target(target, next);
+      count++;
     }
-    code.store(target.variable, new Operand(Kind.REGISTER, function.free - 1));
+    skip('=');
+    var last = expressions.read();
+    int given = 1 + expressions.readFurther(last);
+    if (given == count) {
+      code.takeOne(last);
+      code.store(target.variable, last);
+      target = target.previous;
+    } else {
+      fit(count, given, last);
+      function.free -= Math.max(0, given - count);
+    }
+    while (target != null) {
+      code.store(target.variable, new Operand(Kind.REGISTER, function.free - 1));
+      target = target.previous;
+    }
+  }
+
+  private Target target(Target previous, Operand variable) {
+    return switch (variable.kind) {
+      case LOCAL, UPVALUE, GLOBAL, INDEXED -> new Target(previous, variable);
+      default -> throw lexer.error("syntax error");
+    };
   }
 
   /** In {@code a[i], i = 1, 2} the field has the old value of {@code i}. So the old value is copied. */
