@@ -45,6 +45,8 @@ public final class NodeInterpreter implements Interpreter {
   /** Each may take a tenth of the heap. */
   private static final int MOST_ASIDE = 2;
   private static final long LOGGED_EVERY_NANOS = 1_000_000_000;
+  /** Redis cuts a line of its log at this size too. */
+  private static final int MOST_LOGGED_BYTES = 1_024;
   private static final Bytes KILLED = Bytes.of("killed");
 
   private final NodeState node;
@@ -230,10 +232,11 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public void log(int level, Bytes message) {
+      var text = message.slice(0, Math.min(message.size(), MOST_LOGGED_BYTES)).text();
       if (level == WARNING) {
-        LOG.warn("a script says: {}", message);
+        LOG.warn("a script says: {}", text);
       } else {
-        LOG.info("a script says: {}", message);
+        LOG.info("a script says: {}", text);
       }
     }
 
