@@ -1,5 +1,6 @@
 package dev.torc.cluster.path;
 
+import dev.torc.cluster.key.CodeKeys;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -11,22 +12,26 @@ import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.RespValue;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Checks a change of the policies. The N of a prefix decides which nodes hold its keys, and nothing moves keys. So a
  * change that gives a key another N, or other replicas, is refused while such a key exists. The check scans the
- * cluster. It misses a key that is written during the scan.
+ * cluster. It misses a key that is written during the scan. Stored scripts and functions count as keys.
  */
 public final class ReplicaCountGuard {
   private static final int PAGE = 1000;
+  private static final int NO_LIBRARY_BYTES = DumpPayload.ofLibraries(List.of()).size();
 
   private final KeyRequests requests;
   private final Bytes prefix;
@@ -47,9 +52,43 @@ public final class ReplicaCountGuard {
     if (isSame) {
       then.accept(Optional.empty());
     } else {
-      scan(new Request.Scan(StoreStep.EVERY_DATABASE, SlotRange.ALL, ScanPoint.START, PAGE,
-          Optional.of(Glob.beginningWith(prefix)), Level.QUORUM), then);
+      scan(firstPage(StoreStep.EVERY_DATABASE),
+          refusal -> refusal.ifPresentOrElse(any -> then.accept(refusal), () -> checkScripts(then)));
     }
+  }
+
+  private void checkScripts(Consumer<Optional<RespValue>> then) {
+    if (prefix.text().matches("[0-9a-f]*")) {
+      scan(firstPage(CodeKeys.SCRIPT_DATABASE),
+          refusal -> refusal.ifPresentOrElse(any -> then.accept(refusal), () -> checkLibraries(then)));
+    } else {
+      checkLibraries(then);
+    }
+  }
+
+  private void checkLibraries(Consumer<Optional<RespValue>> then) {
+    if (!moves(CodeKeys.LIBRARIES)) {
+      then.accept(Optional.empty());
+      return;
+    }
+    var read = requests.requirements().read(CodeKeys.LIBRARIES, Level.QUORUM, Selected.NONE);
+    requests.ask(read, ConnectionTerms.fresh(KeyEvents.NO_CLIENT), outcome -> {
+      if (outcome instanceof Outcome.Found found) {
+        then.accept(found.record().latest().filter(it -> it.content().value().size() > NO_LIBRARY_BYTES)
+            .map(it -> refusal("the key 'functions' with all libraries; send FUNCTION FLUSH first")));
+      } else {
+        then.accept(Optional.of(OutcomeReplies.error(outcome)));
+      }
+    });
+  }
+
+  private RespValue refusal(String held) {
+    return ErrorCode.ERR.error("N of '" + prefix + "' cannot change while it holds " + held);
+  }
+
+  private Request.Scan firstPage(int database) {
+    return new Request.Scan(database, SlotRange.ALL, ScanPoint.START, PAGE, Optional.of(Glob.beginningWith(prefix)),
+        Level.QUORUM);
   }
 
   private void scan(Request.Scan page, Consumer<Optional<RespValue>> then) {
@@ -60,8 +99,9 @@ public final class ReplicaCountGuard {
       }
       var moving = listed.keys().stream().filter(this::moves).findFirst();
       if (moving.isPresent() || listed.next().isEnd()) {
-        then.accept(moving.map(key -> ErrorCode.ERR
-            .error("N of '" + prefix + "' cannot change while it holds keys such as '" + key.bytes() + "'")));
+        then.accept(moving.map(key -> refusal(key.database() == CodeKeys.SCRIPT_DATABASE
+            ? "the script " + key.bytes() + "; send SCRIPT FLUSH first"
+            : "keys such as '" + key.bytes() + "'")));
       } else {
         scan(page.from(listed.next()), then);
       }

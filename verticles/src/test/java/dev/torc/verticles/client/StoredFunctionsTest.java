@@ -49,4 +49,18 @@ class StoredFunctionsTest {
       }
     }
   }
+
+  @Test
+  void noPolicyGivesStoredCodeOtherReplicas() {
+    try (var node = OneNode.start(directory); var client = node.connect()) {
+      var sha = client.ask("SCRIPT LOAD return(1)").replace("'", "");
+      var ofScript = "KV.POLICY SET " + sha.substring(0, 2) + " N 2";
+      client.sendRaw(load("kept", 0));
+      assertThat(client.read()).isEqualTo("'kept'");
+
+      assertThat(client.askAll(ofScript, "KV.POLICY SET fun N 2")).allMatch(it -> it.startsWith("-ERR N of"));
+      assertThat(client.askAll("SCRIPT FLUSH", "FUNCTION FLUSH", ofScript, "KV.POLICY SET fun N 2"))
+          .containsOnly("+OK");
+    }
+  }
 }

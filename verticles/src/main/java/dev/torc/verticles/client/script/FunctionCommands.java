@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.key.CodeKeys;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
@@ -43,7 +44,7 @@ import java.util.function.UnaryOperator;
  * not exist.
  */
 final class FunctionCommands {
-  private static final Key RECORD = Key.of(Key.LAST_DATABASE, Bytes.of("functions"));
+  private static final Key RECORD = CodeKeys.LIBRARIES;
   private static final int MOST_ATTEMPTS = 20;
   private static final long HELD_POLL_MILLIS = 50;
   private static final RespValue BUSY = ErrorCode.BUSY.error("too many scripts are waiting");

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.key.CodeKeys;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
@@ -40,7 +41,7 @@ import java.util.stream.IntStream;
  * empties its cache if the mark is new.
  */
 final class StoredScripts {
-  private static final int DATABASE = Key.LAST_DATABASE - 1;
+  private static final int DATABASE = CodeKeys.SCRIPT_DATABASE;
   private static final Key MARK = Key.of(Key.LAST_DATABASE, Bytes.of("scripts"));
   private static final int SHA_BYTES = 40;
   /** A longer text is not hashed on the event loop. */
