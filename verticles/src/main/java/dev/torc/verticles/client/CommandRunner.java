@@ -110,7 +110,7 @@ public final class CommandRunner implements CommandHandler {
     this.server = new ServerCommands(vertx, node, users, policies, stop);
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());
     this.messages = new PubSubCommands(vertx, node.clients(), node.shared(), node.memory().published());
-    this.scripts = new ScriptCommands(this, keys, node, interpreter, shell, context);
+    this.scripts = new ScriptCommands(this, messages, keys, node, interpreter, shell, context);
     this.settings = new SettingWaits(node, context, shell::isLive, scripts::readStored);
   }
 

@@ -192,4 +192,15 @@ class ScriptTest extends SharedNode {
       assertThat(three.ask(eval("redis.call('set',KEYS[1],1) return false", "1 k"))).isEqualTo("null");
     }
   }
+
+  @Test
+  void noMessageOfAScriptWaitsWhileTheNodeIsBehind() {
+    var script = eval("redis.call('publish','c','m') redis.call('spublish','c','m') return 7", "0");
+    var release = node.state().memory().published().counted(1L << 40, () -> {});
+    try {
+      assertThat(client.askAll(script, "MULTI", script, "EXEC")).containsExactly(":7", "+OK", "+QUEUED", "[:7]");
+    } finally {
+      release.run();
+    }
+  }
 }

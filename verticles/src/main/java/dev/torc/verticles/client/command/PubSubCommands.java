@@ -59,6 +59,11 @@ public final class PubSubCommands {
     }
   }
 
+  /** The message of a script has no reply. So it opens no poll and no timer, which no budget would count. */
+  public void publishForScript(PubSubCommand.Publish publish) {
+    publish(publish);
+  }
+
   /** Returns the number of receivers at this node, as a node of Redis Cluster does. */
   private RespValue publish(PubSubCommand.Publish publish) {
     shared.postToAll(new PeerMessage.Notice(

@@ -10,6 +10,7 @@ import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.command.PubSubCommands;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import io.vertx.core.Context;
@@ -19,7 +20,7 @@ import java.util.function.Consumer;
 
 /** The commands about scripts, functions and transactions. There is one for each event loop. */
 public final class ScriptCommands {
-  private final CommandHandler others;
+  private final PubSubCommands messages;
   private final Vertx vertx;
   private final KeyCommands keys;
   private final NodeInterpreter interpreter;
@@ -29,13 +30,12 @@ public final class ScriptCommands {
   private final Transactions transactions;
 
   /**
-   * @param others runs the commands that follow a script or a transaction
+   * @param others runs the commands that follow a transaction
    * @param context the event loop
    */
-  public ScriptCommands(CommandHandler others, KeyCommands keys, NodeState node, NodeInterpreter interpreter,
-      Requests requests,
-      Context context) {
-    this.others = others;
+  public ScriptCommands(CommandHandler others, PubSubCommands messages, KeyCommands keys, NodeState node,
+      NodeInterpreter interpreter, Requests requests, Context context) {
+    this.messages = messages;
     this.vertx = context.owner();
     this.keys = keys;
     this.interpreter = interpreter;
@@ -45,7 +45,7 @@ public final class ScriptCommands {
         context,
         node.config().client().maxBulkBytes());
     this.calls = new ScriptCalls(scripts, functions, new HeldTexts(node.memory().elements()));
-    this.transactions = new Transactions(others, keys, calls);
+    this.transactions = new Transactions(others, messages, keys, calls);
   }
 
   public void run(ScriptCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -84,7 +84,7 @@ public final class ScriptCommands {
       var call = found.call();
       place.send(keys.work(call, declared, Map.of(call.sha1(), text), call.isReadOnly(), by), result -> {
         ScriptCalls.logDenials(result, connection, by);
-        result.messages().forEach(message -> others.run(message.publish(), connection, by, receivers -> {}));
+        result.messages().forEach(message -> messages.publishForScript(message.publish()));
         place.answer(ProgramReplies.of(result));
       }, place::fail);
     }, place::answer));

@@ -28,6 +28,7 @@ import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.command.PubSubCommands;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
@@ -49,12 +50,14 @@ import java.util.function.Consumer;
  */
 final class Transactions {
   private final CommandHandler others;
+  private final PubSubCommands messages;
   private final KeyCommands keys;
   private final ScriptCalls calls;
 
   /** @param others runs all commands but those of this class */
-  Transactions(CommandHandler others, KeyCommands keys, ScriptCalls calls) {
+  Transactions(CommandHandler others, PubSubCommands messages, KeyCommands keys, ScriptCalls calls) {
     this.others = others;
+    this.messages = messages;
     this.keys = keys;
     this.calls = calls;
   }
@@ -252,11 +255,20 @@ final class Transactions {
       }
     }
 
+    private void perform(Later it, Consumer<RespValue> reply) {
+      if (it.isOfScript && it.command instanceof PubSubCommand.Publish publish) {
+        messages.publishForScript(publish);
+        reply.accept(RespValue.OK);
+      } else {
+        others.run(it.command, connection, by, reply);
+      }
+    }
+
     /** They leave at once. Otherwise the messages of the next program in the same request could pass them. */
     private void publishAll(List<RespValue> replies) {
       int[] unanswered = {later.size()};
       for (var it : later) {
-        others.run(it.command, connection, by, answer -> {
+        perform(it, answer -> {
           if (!it.isOfScript) {
             replies.set(it.step, answer);
           }
@@ -270,7 +282,7 @@ final class Transactions {
     private void runLater(List<RespValue> replies) {
       InTurn.run(later.size(), (number, next) -> {
         var it = later.get(number);
-        runAlone(true, own -> others.run(it.command, connection, by, own), answer -> {
+        runAlone(true, own -> perform(it, own), answer -> {
           if (!it.isOfScript) {
             replies.set(it.step, counted(answer, by));
           }
