@@ -124,7 +124,7 @@ class SummaryPropertyTest {
   private void runBatch(String... lines) {
     var request = SimPrograms.request(lines);
     var job = new Round.Job<>(0, new Work.Program(request.program()), request.keys(), request.keys().getFirst(), true,
-        Long.MAX_VALUE, new Fetched(), false);
+        Long.MAX_VALUE, new Fetched(), false, 0);
     var round = new Round<>(List.of(job), new Round.Setting(now.wallMillis(), 0, 6_000, key -> true), new CopyCache());
     round.run(SimPrograms::run, this::look, cold -> false, () -> false);
     var parts = round.groups().getFirst().keys().stream()

@@ -284,6 +284,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public long readyMillis() {
+    return inner.readyMillis();
+  }
+
+  @Override
   public void onKilled() {
     inner.onKilled();
   }

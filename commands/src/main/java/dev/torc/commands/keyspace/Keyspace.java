@@ -125,6 +125,11 @@ public interface Keyspace {
   /** The next program begins. If the run is not aside, each method may end it once the program has worked too much. */
   default void onProgram() {}
 
+  /** The wall time at which the request arrived or last waited for others. It stays while keys are fetched. */
+  default long readyMillis() {
+    return 0;
+  }
+
   /** SCRIPT KILL has ended the present program. */
   default void onKilled() {}
 

@@ -6,6 +6,7 @@ import dev.torc.protocol.command.option.EventClasses;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Consecutive programs of one connection. Its time and its seed stay the same if it runs again.
@@ -44,5 +45,14 @@ public record ProgramRequest(long timeMicros, long seed, EventClasses events, Li
 
   public static ProgramRequest decode(Bytes encoded) {
     return ProgramCodec.readRequest(encoded);
+  }
+
+  /**
+   * After a wait, an expiry that a script derives from TIME would lie in the past. So TIME moves on, but only by whole
+   * seconds: a script that derives a key from it must find that key again in a quick retry.
+   */
+  long timeMicrosAt(long wallMillis) {
+    long seconds = TimeUnit.MICROSECONDS.toSeconds(TimeUnit.MILLISECONDS.toMicros(wallMillis) - timeMicros);
+    return timeMicros + TimeUnit.SECONDS.toMicros(Math.max(0, seconds));
   }
 }

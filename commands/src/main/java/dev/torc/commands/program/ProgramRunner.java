@@ -57,6 +57,7 @@ public final class ProgramRunner {
     }
     var setting = new ProgramRun.Setting(limits, parser, host, code, new CachingKeyspace(keyspace),
         request.events(), nowMillis, mostBytes, new FollowedStreams(request.followed()));
+    long timeMicros = request.timeMicrosAt(keyspace.readyMillis());
     var seeds = new SeededRandom(request.seed());
     var results = new ArrayList<ProgramResult>(request.programs().size());
     long firstBytes = keyspace.writtenBytes();
@@ -69,7 +70,7 @@ public final class ProgramRunner {
       if (wakesClients && !onlyAdds(program.work())) {
         break;
       }
-      var run = new ProgramRun(setting, program, request.timeMicros() + results.size(), seeds.nextLong(), nanos);
+      var run = new ProgramRun(setting, program, timeMicros + results.size(), seeds.nextLong(), nanos);
       results.add(run.result());
       wakesClients |= !request.awaited().isEmpty() && results.getLast().events().stream()
           .anyMatch(event -> event.addsElements() && request.awaited().contains(event.key()));

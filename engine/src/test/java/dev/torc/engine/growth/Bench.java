@@ -116,7 +116,7 @@ final class Bench implements AutoCloseable {
   void run(Program.Work work, Way way) {
     var request = new ProgramRequest(0, 1, EventClasses.NONE, List.of(Program.of(0, work)));
     var job = new Round.Job<>("job", new Work.Program(request.encoded()), List.of(), Key.of(Bytes.of("first")), false,
-        Long.MAX_VALUE, new Fetched(), false);
+        Long.MAX_VALUE, new Fetched(), false, 0);
     var group = round(job, way);
     while (!group.needs().isEmpty()) {
       var needs = Need.together(group.needs());

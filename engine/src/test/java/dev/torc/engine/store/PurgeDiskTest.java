@@ -243,7 +243,7 @@ class PurgeDiskTest {
   }
 
   private static StoredRecord execute(ReplicaStore at, Work work, int format) {
-    var job = new Round.Job<>(0, work, List.of(KEY), KEY, true, Long.MAX_VALUE, new Fetched(), false);
+    var job = new Round.Job<>(0, work, List.of(KEY), KEY, true, Long.MAX_VALUE, new Fetched(), false, 0);
     var round = new Round<>(List.of(job), new Round.Setting(Scratch.NOW.wallMillis(), 0, 6_000, key -> true, format),
         new CopyCache());
     round.run(SimPrograms::run, look -> look(at, look), cold -> false, () -> false);

@@ -133,7 +133,7 @@ class StreamDiskTest {
   private static Executed execute(ReplicaStore at, String... lines) {
     var request = SimPrograms.request(lines);
     var job = new Round.Job<>(0, new Work.Program(request.program()), request.keys(), KEY, true, Long.MAX_VALUE,
-        new Fetched(), false);
+        new Fetched(), false, 0);
     var round = new Round<>(List.of(job), new Round.Setting(Scratch.NOW.wallMillis(), 0, 6_000, key -> true),
         new CopyCache());
     round.run(SimPrograms::run, look -> look(at, look), cold -> false, () -> false);

@@ -51,6 +51,22 @@ class ScriptKillTest extends SharedNode {
   }
 
   @Test
+  void theTimeOfAScriptMovesOnWhileItWaitsForALongOne() {
+    try (var script = node.connect(); var waiter = node.connect()) {
+      script.send("EVAL redis.call('set',KEYS[1],7);while(true)do\tend 1 lease");
+      assertThat(client.ask("BLPOP none 0.8")).isEqualTo("nil[]");
+      waiter.send("EVAL redis.call('del',KEYS[1])return(redis.call('time')[1]+0) 1 lease");
+      assertThat(client.ask("BLPOP none 4")).isEqualTo("nil[]");
+      long freed = Long.parseLong(client.ask("EVAL return(redis.call('time')[1]+0) 0").substring(1));
+
+      assertThat(client.ask("SCRIPT KILL")).isEqualTo("+OK");
+
+      assertThat(Long.parseLong(waiter.read().substring(1))).isGreaterThanOrEqualTo(freed - 2);
+      assertThat(script.read()).startsWith("-ERR Script killed by user");
+    }
+  }
+
+  @Test
   void aKilledScriptDoesNotRunAgainIfItsKeyHasChanged() {
     try (var script = node.connect()) {
       script.send("EVAL_RO if(not(redis.call('get',KEYS[1])))then\twhile(true)do\tend\tend\treturn(7) 1 flag");

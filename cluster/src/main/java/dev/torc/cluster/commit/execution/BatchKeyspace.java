@@ -99,6 +99,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private int program;
   /** The numbers of the killed programs. Null unless the request runs aside, because only such a one can be killed. */
   BitSet killed;
+  long readyMillis;
   private boolean callsScripts;
   private final Deque<KeyName> latest = new ArrayDeque<>(0);
   /** Those that are not in {@link #touched}. */
@@ -571,6 +572,11 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   boolean callsScripts() {
     return callsScripts;
+  }
+
+  @Override
+  public long readyMillis() {
+    return readyMillis;
   }
 
   @Override

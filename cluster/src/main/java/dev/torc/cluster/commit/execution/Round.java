@@ -50,9 +50,10 @@ public final class Round<J> {
    * @param first the key that is in its batch if its reply is kept
    * @param isKept whether the reply is kept even if the request writes nothing
    * @param guesses whether further keys of other nodes count as absent, and are not fetched
+   * @param readyMillis the wall time at which it arrived or last waited for other requests
    */
   public record Job<J>(J id, Work work, List<Key> keys, Key first, boolean isKept, long mostBytes, Fetched fetched,
-      boolean guesses) {}
+      boolean guesses, long readyMillis) {}
 
   /** @param keys that it has touched */
   public record Done<J>(J id, Bytes reply, boolean hasWritten, List<Key> keys, boolean callsScripts) {}
@@ -178,6 +179,7 @@ public final class Round<J> {
         return Bytes.EMPTY;
       }
       reads.guesses = job.guesses;
+      keyspace.readyMillis = job.readyMillis;
       var reply = switch (job.work) {
         case Work.Program it when it.equals(Work.NOTHING) -> Bytes.EMPTY;
         case Work.Program it -> interpreter.run(it.encoded(), keyspace, setting.nowMillis, job.mostBytes);

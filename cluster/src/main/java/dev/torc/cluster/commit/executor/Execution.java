@@ -98,6 +98,8 @@ final class Execution extends CompositeCoordination {
   /** Whether it is among the {@link LongRequests}. */
   boolean isAside;
   boolean callsScripts;
+  /** Wall time. */
+  private long readyMillis;
   /** Its programs that SCRIPT KILL has ended, and that no further run begins. Only a round of it writes them. */
   final BitSet killed = new BitSet(0);
 
@@ -188,7 +190,7 @@ final class Execution extends CompositeCoordination {
         ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
         : Long.MAX_VALUE;
     return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched,
-        failures == 0 && !isAside && executor.absence.isWorthIt());
+        failures == 0 && !isAside && executor.absence.isWorthIt(), readyMillis);
   }
 
   @Override
@@ -196,6 +198,7 @@ final class Execution extends CompositeCoordination {
     ranBeforeMillis = executor.ranMillis(context);
     triedSinceMillis = context.now().steadyMillis();
     arrivedMillis = triedSinceMillis;
+    readyMillis = context.now().wallMillis();
     queuedMillis = triedSinceMillis;
     executor.onArrived(this, context);
   }
@@ -239,6 +242,7 @@ final class Execution extends CompositeCoordination {
    * It waits for a long request, or for a lane. It keeps two thirds of its time for itself, however long that takes.
    */
   void onLongWait(EventContext context) {
+    readyMillis = context.now().wallMillis();
     hasMetLongWork = true;
     boolean needsTime = isOnTrial()
         ? ageMillis(context) > SHORT_WAIT_MILLIS
@@ -385,6 +389,7 @@ final class Execution extends CompositeCoordination {
   /** Runs again after a random time, which grows with its failures. */
   void pause(long random, EventContext context) {
     stage = Stage.PAUSED;
+    readyMillis = context.now().wallMillis();
     context.wakeAfter(this, Math.floorMod(random, Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(failures, 10))));
   }
 

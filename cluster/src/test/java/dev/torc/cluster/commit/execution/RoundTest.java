@@ -290,7 +290,7 @@ class RoundTest {
       var request = SimPrograms.request(0, programs);
       return new Round.Job<>(new Asked(programs, String.join("; ", lines), isUnordered),
           new Work.Program(request.program()),
-          request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched(), false);
+          request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched(), false, 0);
     }
 
     private String line() {
