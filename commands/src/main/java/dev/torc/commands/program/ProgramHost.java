@@ -39,6 +39,11 @@ public interface ProgramHost {
   /** Whether SCRIPT KILL has come since the request began. */
   boolean isKilled();
 
+  /** Whether the node would run out of memory if the script went on, whatever its limits have counted. */
+  default boolean lacksMemory(long nowNanos) {
+    return false;
+  }
+
   /**
    * @param text from the request, if it has one for this SHA-1
    * @return empty if there is no text, and the node lacks the script

@@ -328,6 +328,9 @@ final class ProgramRun {
       return true;
     }
     long nanos = setting.host.nanos();
+    if (setting.host.lacksMemory(nanos)) {
+      throw new Stopped("ERR the script was stopped because the heap of its node is nearly full" + NOTHING_WRITTEN);
+    }
     long tookNanos = nanos - startNanos;
     keyspace.checkpoint(tookNanos > SHORT_WITH_WAITS_NANOS
         || (tookNanos > SHORT_NANOS && tookNanos - setting.host.waitedNanos() > SHORT_NANOS));

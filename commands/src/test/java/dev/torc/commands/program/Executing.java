@@ -38,6 +38,7 @@ final class Executing implements ProgramHost {
   long stepNanos;
   long waitedNanos;
   boolean isKilled;
+  boolean lacksMemory;
   String events = "";
   UserTable users = UserTable.OPEN;
   final Map<String, Bytes> texts = new TreeMap<>();
@@ -104,6 +105,11 @@ final class Executing implements ProgramHost {
 
   @Override
   public boolean isKilled() { return isKilled; }
+
+  @Override
+  public boolean lacksMemory(long nowNanos) {
+    return lacksMemory;
+  }
 
   @Override
   public Optional<Script> script(String sha1, Optional<Bytes> text) {

@@ -290,6 +290,15 @@ class ProgramRunnerTest {
     assertThat(node.ask(multi(first, second))).startsWith("-ERR the compiled code needs more than");
   }
 
+  @Test
+  void noScriptOutlastsAFullHeap() {
+    node.lacksMemory = true;
+    var script = node.script("while true do pcall(redis.pcall, 'incr', 'n') end");
+
+    assertThat(node.ask(multi(words("INCR n"), script))).contains("nearly full");
+    assertThat(node.ask("EXISTS n")).isEqualTo(":0");
+  }
+
   // ---- WATCH
 
   @ParameterizedTest

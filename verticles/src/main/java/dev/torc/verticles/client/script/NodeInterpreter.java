@@ -23,6 +23,7 @@ import dev.torc.script.Script;
 import dev.torc.script.code.CodeLimit;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.server.InfoReport;
+import dev.torc.verticles.config.memory.HeapWatch;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -148,6 +149,8 @@ public final class NodeInterpreter implements Interpreter {
     private long batchBytes;
     /** Null if the request has no script. */
     private ScriptWaits scriptWaits;
+    /** Null unless the request has a long script. */
+    private HeapWatch heapWatch;
 
     private Host(boolean isAside) {
       this.isAside = isAside;
@@ -158,6 +161,7 @@ public final class NodeInterpreter implements Interpreter {
         acquire(isAside ? runningAside : running);
         killsBefore = kills.get();
         scriptWaits = ScriptWaits.begin();
+        heapWatch = isAside ? HeapWatch.begin() : null;
       }
     }
 
@@ -202,6 +206,11 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public boolean isKilled() { return isAside && kills.get() != killsBefore; }
+
+    @Override
+    public boolean lacksMemory(long nowNanos) {
+      return heapWatch != null && heapWatch.isNearlyFull(nowNanos);
+    }
 
     @Override
     public Optional<Script> script(String sha1, Optional<Bytes> text) {
