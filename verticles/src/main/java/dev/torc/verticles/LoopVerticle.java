@@ -112,7 +112,7 @@ final class LoopVerticle extends VerticleBase {
     shell = new CoordinatorShell(coordinator(clock), stores, context, turn, sizes, announce);
     shell.execute(node.view().self().id(), relay, node.engine(), interpreter, node.memory().elements().limitBytes());
     var upkeep = new Upkeep(node.view().self().id(), clock, new SecureRandom(), tasks);
-    upkeep.follow(shell.estimates());
+    upkeep.follow(shell.estimates(), config.request().maxTimeoutMillis());
     machines = new LoopMachines(shell, new UpkeepShell(upkeep, shell, stores, context, turn, sizes, announce),
         node.shared()::onMessage, this::onNotice);
     machines.upkeep().connect(node.engine());

@@ -16,7 +16,6 @@ import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.ByteRate;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -62,8 +61,6 @@ public final class CatchUp implements BackgroundTask {
   private final ByteRate movingRate;
   private final List<RangeCatchUp> open = new ArrayList<>();
   private final CopyWindow window;
-  /** The slots whose copy has failed with a late page. A first attempt soon turns to another source instead. */
-  private final BitSet slow = new BitSet();
   private int cursor;
   private boolean isStarted;
   /** The era of the last loss that was seen. */
@@ -270,9 +267,6 @@ public final class CatchUp implements BackgroundTask {
     var catchUp = new RangeCatchUp(config, new SlotRange(from, end - 1), slots.lacking(from), sources, trees,
         sources.needed() == Needed.HALF_OF_OWNERS ? movingRate : rate, window, context.ring().epoch(), this::onEnded);
     open.add(catchUp);
-    if (!slow.get(from, end).isEmpty()) {
-      catchUp.allowSlowPages();
-    }
     catchUp.claimFor(disks.get().of(context.self()).latest());
     boolean needsFence = slots.lacking(from).lacksPromises() || slots.wholeness(from).isWhole();
     catchUp.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), slots.isLossAccepted(from),
@@ -281,10 +275,6 @@ public final class CatchUp implements BackgroundTask {
 
   private void onEnded(RangeCatchUp catchUp, boolean isWhole, TaskContext context) {
     records += catchUp.records();
-    // A move that is called off ends without sources, and its next attempt needs the longer time too.
-    if (isWhole ? !catchUp.sources().isEmpty() : catchUp.hasLatePage()) {
-      slow.set(catchUp.range().from(), catchUp.range().to() + 1, !isWhole);
-    }
     if (isWhole && catchUp.hasLostSynced() && replicas.get().contains(1)) {
       soleSlots += (int) IntStream.rangeClosed(catchUp.range().from(), catchUp.range().to())
           .filter(slot -> isOwned(slot, List.of(1), context)).count();

@@ -63,8 +63,6 @@ final class RangeCatchUp {
   private int waiting;
   private boolean hasRecords;
   private boolean isDropped;
-  private boolean hasLatePage;
-  private long pageTimeoutMillis;
   private long rowBytes;
   private long records;
 
@@ -79,17 +77,6 @@ final class RangeCatchUp {
     this.window = window;
     this.epoch = epoch;
     this.ended = ended;
-    this.pageTimeoutMillis = config.timeoutMillis();
-  }
-
-  /** The size of a page is not known before it arrives. One record may need as long as its write was allowed. */
-  void allowSlowPages() {
-    pageTimeoutMillis = Math.max(config.timeoutMillis(), config.requestMillis());
-  }
-
-  /** Whether a page has reached its timeout. */
-  boolean hasLatePage() {
-    return hasLatePage;
   }
 
   /** A new disk claims the slots before they count as whole. Slots that this node does not hold need no claim. */
@@ -223,11 +210,8 @@ final class RangeCatchUp {
   /** As {@link #ask}, with a handler that may send further requests. */
   void send(NodeId node, StoreStep step, TaskContext context, AnswerHandler handler) {
     waiting++;
-    boolean isPage = step instanceof SlotStep.Records;
-    long askedMillis = context.now().steadyMillis();
-    context.ask(node, step, isPage ? pageTimeoutMillis : config.timeoutMillis(), (answer, later) -> {
+    context.ask(node, step, config.timeoutMillis(), (answer, later) -> {
       waiting--;
-      hasLatePage |= isPage && later.now().steadyMillis() - askedMillis >= pageTimeoutMillis;
       if (answer.hasLostSynced()) {
         lostSynced.add(node);
       }

@@ -62,7 +62,8 @@ public interface TaskContext {
   /**
    * Sends a step to the store of this node or of a peer.
    *
-   * @param timeoutMillis after this time the answer is {@code LOST}, and the peer no longer starts the step
+   * @param timeoutMillis after this time the answer is {@code LOST}, and the peer no longer starts the step.
+   *   {@link Upkeep} adds the time of large values
    */
   void ask(NodeId node, StoreStep step, long timeoutMillis, AnswerHandler then);
 

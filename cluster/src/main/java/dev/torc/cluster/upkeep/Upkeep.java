@@ -13,9 +13,11 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.DeadlineQueue;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Outlines;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,12 +38,20 @@ import java.util.random.RandomGenerator;
  * any more.
  *
  * <p>
+ * A task chooses its timeouts for small messages. A large step gets the {@link ByteTime} of all open large steps in
+ * addition. The size of an answer is not known, so a timeout begins again while a large answer of the peer is arriving.
+ *
+ * <p>
  * The messages are the same as those of a coordinator, and a peer's coordinator answers them. On one connection both
  * this class and the coordinator send requests. Their ids start at random numbers, and each ignores answers to the
  * other's requests.
  */
 public final class Upkeep {
-  private record OpenRequest(NodeId to, AnswerHandler then) {}
+  /**
+   * @param largeBytes what it sends to a peer; 0 if that is little
+   * @param latestMillis until then it may wait for an answer that is arriving
+   */
+  private record OpenRequest(NodeId to, long largeBytes, long timeoutMillis, long latestMillis, AnswerHandler then) {}
 
   private final NodeId self;
   private final HybridClock clock;
@@ -55,6 +65,9 @@ public final class Upkeep {
   private int format = Format.CURRENT;
   private ToLongFunction<List<NodeId>> farthestMillis = nodes -> 0;
   private BooleanSupplier isIdle = () -> true;
+  private ToLongFunction<NodeId> receivingBytes = node -> 0;
+  private long maxTimeoutMillis;
+  private long openLargeBytes;
   private long nextId;
 
   /** @param clock the clock of this node's coordinator; its readings go with the messages */
@@ -66,8 +79,15 @@ public final class Upkeep {
     this.nextId = random.nextLong();
   }
 
-  /** @param estimates of the same event loop. Until this is called, no node has a distance */
-  public void follow(PeerEstimates estimates) {
+  /**
+   * Until this is called, no node has a distance, and large values get no further time.
+   *
+   * @param estimates of the same event loop
+   * @param maxMillis no timeout grows beyond this, because reaping relies on it
+   */
+  public void follow(PeerEstimates estimates, long maxMillis) {
+    maxTimeoutMillis = maxMillis;
+    receivingBytes = estimates::receivingBytes;
     farthestMillis = estimates::farthestMillis;
   }
 
@@ -78,7 +98,7 @@ public final class Upkeep {
 
   public List<Effect> onTick(Moment now) {
     var event = new Event(now);
-    deadlines.drain(now, id -> answered(id, lost("no answer came in time"), event));
+    deadlines.drain(now, id -> onDeadline(id, event));
     for (var task : tasks) {
       if (now.isConfirmed() || !task.needsConfirmedTime()) {
         task.onTick(event);
@@ -179,9 +199,20 @@ public final class Upkeep {
     return !openRequests.isEmpty() || tasks.stream().anyMatch(task -> task.isUrgent(now));
   }
 
+  private void onDeadline(long id, Event event) {
+    var request = openRequests.get(id);
+    long now = event.now.steadyMillis();
+    if (request != null && now < request.latestMillis && receivingBytes.applyAsLong(request.to) > 0) {
+      deadlines.add(Math.min(now + request.timeoutMillis, request.latestMillis), id);
+    } else {
+      answered(id, lost("no answer came in time"), event);
+    }
+  }
+
   private void answered(long id, StoreAnswer answer, Event event) {
     var request = openRequests.remove(id);
     if (request != null) {
+      openLargeBytes -= request.largeBytes;
       request.then.on(answer instanceof StoreAnswer.Locked locked ? locked.answer() : answer, event);
     }
   }
@@ -189,6 +220,12 @@ public final class Upkeep {
   /** Whether a peer's shard would take the step for that of a request. Steps of batches go to its ledger. */
   private static boolean needsMark(StoreStep step) {
     return !step.isBackground() && !(step instanceof BatchStep);
+  }
+
+  /** The name of an element may be as large as a value. */
+  private static long largeBytes(StoreStep step) {
+    long bytes = step.valueBytes() + (step instanceof StoreStep.OnKey it ? it.key().bytes().size() : 0);
+    return bytes > Outlines.LARGE_BYTES ? bytes : 0;
   }
 
   private static StoreAnswer lost(String reason) {
@@ -248,12 +285,18 @@ public final class Upkeep {
     @Override
     public void ask(NodeId node, StoreStep step, long timeoutMillis, AnswerHandler then) {
       long id = nextId++;
-      openRequests.put(id, new OpenRequest(node, then));
-      deadlines.add(now.steadyMillis() + timeoutMillis, id);
+      long bytes = node.equals(self) ? 0 : largeBytes(step);
+      openLargeBytes += bytes;
+      long millis = timeoutMillis
+          + Math.clamp(maxTimeoutMillis - timeoutMillis, 0, bytes == 0 ? 0 : ByteTime.millis(openLargeBytes));
+      // Keys stay locked while a recovery waits, and a ledger may hang while its node sends pages.
+      long latestMillis = now.steadyMillis() + (step instanceof BatchStep ? millis : maxTimeoutMillis);
+      openRequests.put(id, new OpenRequest(node, bytes, timeoutMillis, latestMillis, then));
+      deadlines.add(now.steadyMillis() + millis, id);
       effects.add(node.equals(self)
           ? new Effect.Store(id, EpochStep.of(ring.epoch(), step), true)
           : new Effect.Send(node,
-              new PeerMessage.Perform(id, now.wallMillis() + timeoutMillis, clock.last(),
+              new PeerMessage.Perform(id, now.wallMillis() + millis, clock.last(),
                   EpochStep.of(ring.epoch(), step), needsMark(step))));
     }
 

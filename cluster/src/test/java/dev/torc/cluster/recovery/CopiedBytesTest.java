@@ -34,8 +34,6 @@ class CopiedBytesTest extends CopyRig {
   private long unstored;
   private long mostUnstored;
   private long fillMillis = 2;
-  private long pageMillis = 2;
-  private long requestMillis = 1_000;
 
   @Test
   void format4SendsCollectionsAboutOnce() {
@@ -56,15 +54,6 @@ class CopiedBytesTest extends CopyRig {
     run(8192, ByteRate.UNLIMITED, 20_000);
     assertThat(whole).hasSize(8192);
     assertThat(mostUnstored).isLessThan(WINDOW + 20_000_000);
-  }
-
-  @Test
-  void aLargeValueCrossesALinkOfAMegabyteASecond() {
-    collections(1, 1, 10_000_000);
-    pageMillis = 10_000;
-    requestMillis = 60_000;
-    run(1, ByteRate.UNLIMITED, 60_000);
-    assertThat(whole).hasSize(1);
   }
 
   @Test
@@ -99,7 +88,7 @@ class CopiedBytesTest extends CopyRig {
   }
 
   private void run(int slots, long rate, long duration) {
-    start(CatchUpConfig.of(WINDOW, requestMillis, 0, rate, rate), new SlotStates() {
+    start(CatchUpConfig.of(WINDOW, 1_000, 0, rate, rate), new SlotStates() {
       @Override
       public Wholeness wholeness(int slot) {
         return slot < slots && !whole.contains(slot) ? RecoveryTranscript.LACKS_RECORDS : Wholeness.WHOLE;
@@ -120,7 +109,7 @@ class CopiedBytesTest extends CopyRig {
   long delayMillis(NodeId node, StoreStep step) {
     unstored += step.valueBytes();
     mostUnstored = Math.max(mostUnstored, unstored);
-    return step instanceof SlotStep.Fill ? fillMillis : step instanceof SlotStep.Records ? pageMillis : 2;
+    return step instanceof SlotStep.Fill ? fillMillis : 2;
   }
 
   @Override

@@ -3,19 +3,29 @@ package dev.torc.cluster.upkeep;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.LinkWatch;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.PeerCodec;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class UpkeepTest {
@@ -27,13 +37,15 @@ class UpkeepTest {
 
   private final List<StoreAnswer> answers = new ArrayList<>();
   private final List<String> told = new ArrayList<>();
+  private final PeerEstimates estimates = new PeerEstimates(SELF, 50, 2_000);
   private NodeId asked = PEER;
+  private StoreStep step = STEP;
 
   private final class Asking implements BackgroundTask {
     @Override
     public void onTick(TaskContext context) {
       if (asked != null) {
-        context.ask(asked, STEP, 100, (answer, later) -> answers.add(answer));
+        context.ask(asked, step, 100, (answer, later) -> answers.add(answer));
         asked = null;
       }
     }
@@ -101,6 +113,43 @@ class UpkeepTest {
   }
 
   @Test
+  void aLargeStepGetsTheTimeOfAllOpenOnesUpToTheLongestTimeout() {
+    upkeep.follow(estimates, 2_500);
+    var large = new StoreStep.Merge(Key.of(Bytes.of("k")),
+        StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1), Content.of(Bytes.of(new byte[1_000_000]))));
+    assertThat(Stream.of(large, STEP, large, large).map(it -> timeoutOf(it, 0)))
+        .containsExactly(1_100L, 100L, 2_100L, 2_500L);
+    upkeep.onTick(at(1_099));
+    assertThat(upkeep.open()).isEqualTo(3);
+    assertThat(timeoutOf(large, 2_520)).isEqualTo(1_100);
+  }
+
+  @Test
+  void aRequestWaitsWhileALargeAnswerArrivesUpToTheLongestTimeout() {
+    upkeep.follow(estimates, 2_500);
+    var link = new LinkWatch(PEER, estimates, 0);
+    link.onReceiving(50_000);
+    timeoutOf(STEP, 0);
+    timeoutOf(STEP, 2_490);
+    assertThat(answers).isEmpty();
+    upkeep.onTick(at(2_520));
+    upkeep.onTick(at(3_000));
+    assertThat(answers).containsExactly(LATE);
+    link.onReceiving(0);
+    upkeep.onTick(at(3_120));
+    assertThat(answers).containsExactly(LATE, LATE);
+  }
+
+  @Test
+  void aStepOfTheLedgerDoesNotWaitForLargeAnswers() {
+    upkeep.follow(estimates, 2_500);
+    new LinkWatch(PEER, estimates, 0).onReceiving(50_000);
+    timeoutOf(new BatchStep.AskWatermark(), 0);
+    upkeep.onTick(at(120));
+    assertThat(answers).containsExactly(LATE);
+  }
+
+  @Test
   void whatDoesNotLeaveIsLostAtOnce() {
     upkeep.onUndelivered(sent(upkeep.onTick(at(0))).id(), at(0));
     assertThat(answers).containsExactly(lost("it did not leave this node"));
@@ -130,6 +179,13 @@ class UpkeepTest {
   void tasksHearOfTheRing() {
     upkeep.onRing(Ring.of(List.of(new RingMember(SELF, 0, 1, "", "")), 3), at(0));
     assertThat(told).containsExactly("ring of 1");
+  }
+
+  /** Sends the step at this time. */
+  private long timeoutOf(StoreStep next, long millis) {
+    step = next;
+    asked = PEER;
+    return ((PeerMessage.Perform) sent(upkeep.onTick(at(millis)))).deadlineMillis() - at(millis).wallMillis();
   }
 
   private static PeerMessage.Single sent(List<Effect> effects) {

@@ -243,7 +243,7 @@ public final class SimNode {
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
         Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress, state -> proof = state).stream(),
             Stream.ofNullable(gossip).map(SimGossip::awaitedHints)).toList());
-    upkeep.follow(loops.first().coordinator().estimates());
+    upkeep.follow(loops.first().coordinator().estimates(), SimConfig.COORDINATOR.timeoutMillis());
     disk.store().trees().setComplete(cluster.compares());
     perform(loops.first(), upkeep.onRing(ring, moment()));
     cluster.links().forget(index);
