@@ -91,7 +91,7 @@ public final class Baselines implements BackgroundTask {
     /** The keys of the page that no replica has been asked about yet. */
     private final ArrayDeque<Key> waiting = new ArrayDeque<>();
     private int range;
-    private ScanPoint from;
+    private SlotStep.Records listing;
     private long hlc;
     private int atWork;
     private boolean mayGoOn;
@@ -122,7 +122,7 @@ public final class Baselines implements BackgroundTask {
     private void enter(int next, TaskContext context) {
       range = next;
       if (range < ranges.size()) {
-        from = new ScanPoint(ranges.get(range).from(), 0);
+        listing = new SlotStep.Records(ranges.get(range), new ScanPoint(ranges.get(range).from(), 0), PAGE_BYTES);
         mayGoOn = true;
         onTick(context);
       } else {
@@ -135,8 +135,7 @@ public final class Baselines implements BackgroundTask {
     private void onTick(TaskContext context) {
       if (mayGoOn) {
         mayGoOn = false;
-        context.ask(context.self(), new SlotStep.Records(ranges.get(range), from, PAGE_BYTES), config.timeoutMillis(),
-            this::onPage);
+        context.ask(context.self(), listing, config.timeoutMillis(), this::onPage);
       }
     }
 
@@ -148,7 +147,7 @@ public final class Baselines implements BackgroundTask {
         round = null;
         return;
       }
-      from = page.next();
+      listing = listing.following(page);
       for (var kept : page.records()) {
         if (isLong(kept)) {
           waiting.add(kept.key());
@@ -200,7 +199,7 @@ public final class Baselines implements BackgroundTask {
       if (atWork > 0 || isOver()) {
         return;
       }
-      if (from.isEnd()) {
+      if (listing.from().isEnd()) {
         enter(range + 1, context);
       } else {
         mayGoOn = true;

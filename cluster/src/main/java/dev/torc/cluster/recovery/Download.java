@@ -15,6 +15,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 
@@ -42,11 +43,18 @@ final class Download {
     STORE_FAILED
   }
 
+  /** @param after the keys up to this one are stored */
+  private record Pending(ScanRanges parts, Optional<Key> after) {
+    Pending(ScanRanges parts) {
+      this(parts, Optional.empty());
+    }
+  }
+
   private final RangeCatchUp catchUp;
   private final NodeId source;
   private final SlotSums stored;
   /** The store gets its keys in their order, as far as possible. */
-  private final PriorityQueue<ScanRanges> pending = new PriorityQueue<>(Comparator.comparing(ScanRanges::first));
+  private final PriorityQueue<Pending> pending = new PriorityQueue<>(Comparator.comparing(it -> it.parts.first()));
   private final long lostBefore;
   private int open;
   private State result = State.DONE;
@@ -62,7 +70,7 @@ final class Download {
     this.source = source;
     this.stored = stored;
     this.lostBefore = catchUp.lostPages(source);
-    pending.add(parts);
+    pending.add(new Pending(parts));
   }
 
   State state() {
@@ -101,31 +109,35 @@ final class Download {
         pageWidth <= Key.LAST_PLACE ? all.first().number() | Key.LAST_PLACE : Long.MAX_VALUE);
     while (pending.size() + open < MAX_PARTS && (end - rest.first().number()) / (2 * PAGES_IN_PART) > pageWidth) {
       var cut = ScanPoint.ofNumber(rest.first().number() + PAGES_IN_PART * pageWidth);
-      pending.add(rest.before(cut));
+      pending.add(new Pending(rest.before(cut)));
       rest = rest.from(cut);
     }
     if (!rest.isEmpty()) {
-      pending.add(rest);
+      pending.add(new Pending(rest));
     }
   }
 
   /** One page, from its request until it is stored. */
   private final class Page {
     private final CopyWindow.Permit permit;
+    private final SlotStep.Records step;
     /** What was asked for; from the answer on, what that has covered. */
     private ScanRanges parts;
     private List<SlotStep.Fill> fills = List.of();
+    /** If the page ends within a position, it keeps all its parts until it is stored. */
+    private Optional<Key> cutAfter = Optional.empty();
     private int unanswered;
     private boolean isRefused;
 
-    private Page(ScanRanges parts, CopyWindow.Permit permit) {
-      this.parts = parts;
+    private Page(Pending wanted, CopyWindow.Permit permit) {
+      this.parts = wanted.parts;
+      this.step = SlotStep.Records.of(catchUp.range(), parts, permit.pageBytes()).behind(wanted.after);
       this.permit = permit;
     }
 
     private void ask(TaskContext context) {
       open++;
-      catchUp.send(source, SlotStep.Records.of(catchUp.range(), parts, permit.pageBytes()), context, this::onAnswer);
+      catchUp.send(source, step, context, this::onAnswer);
     }
 
     private void onAnswer(StoreAnswer answer, TaskContext context) {
@@ -160,11 +172,15 @@ final class Download {
 
     /** False if the page is malformed. */
     private boolean take(SlotAnswer.Records page) {
-      var covered = parts.before(page.next());
+      cutAfter = page.cutAfter();
+      var covered = cutAfter.isPresent() ? parts : parts.before(page.next());
       try {
         fills = fills(page, covered);
       } catch (MalformedException | IllegalArgumentException broken) {
         return false;
+      }
+      if (cutAfter.isPresent()) {
+        return parts.contains(page.next()) && !step.hasPassed(cutAfter.get());
       }
       if (covered.isEmpty()) {
         return false;
@@ -198,12 +214,13 @@ final class Download {
       open--;
       if (isRefused) {
         permit.onFailed();
-        pending.add(parts);
+        pending.add(new Pending(parts, step.after()));
         notBeforeMillis = nowMillis < notBeforeMillis ? notBeforeMillis : nowMillis + pauses.nextMillis();
         return;
       }
       permit.onStored(nowMillis);
       pauses.reset();
+      cutAfter.ifPresent(last -> pending.add(new Pending(parts.from(ScanPoint.of(last)), cutAfter)));
       for (var fill : fills) {
         catchUp.onCopied(fill.merges().size());
         fill.merges().forEach(merge -> stored.add(merge.key(), merge.incoming()));

@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
 import java.util.List;
+import java.util.Optional;
 
 /** The answers to a {@link SlotStep}. */
 public sealed interface SlotAnswer extends StoreAnswer {
@@ -12,6 +13,13 @@ public sealed interface SlotAnswer extends StoreAnswer {
   record Records(List<Kept> records, ScanPoint next, long bytes) implements SlotAnswer {
     public Records(List<Kept> records, ScanPoint next) {
       this(records, next, bytesOf(records));
+    }
+
+    /** The last key, if further keys of its position follow. A name has the same position in all databases. */
+    public Optional<Key> cutAfter() {
+      return records.isEmpty()
+          ? Optional.empty()
+          : Optional.of(records.getLast().key()).filter(last -> ScanPoint.of(last).equals(next));
     }
 
     private static long bytesOf(List<Kept> records) {

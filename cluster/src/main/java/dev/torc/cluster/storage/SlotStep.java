@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.version.Outlines;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
@@ -28,11 +29,17 @@ public sealed interface SlotStep extends StoreStep {
    * as {@link StoreAnswer.CatchingUp} if records may be missing.
    *
    * @param from keys before this place are left out
-   * @param maxBytes the approximate size of a page. Each page ends behind {@code from}. Keys with the same position are
-   *   always on one page
+   * @param maxBytes the approximate size of a page. Its last record may exceed that
    * @param within other keys are left out. A store of format 4 does not get this, and lists them too
+   * @param after this key and all before it are left out; see {@link SlotAnswer.Records#cutAfter}
+   * @param allowsCut false for an asker of format 4, which needs all keys of a position on one page
    */
-  record Records(SlotRange range, ScanPoint from, int maxBytes, ScanRanges within) implements SlotStep {
+  record Records(SlotRange range, ScanPoint from, int maxBytes, ScanRanges within, Optional<Key> after,
+      boolean allowsCut) implements SlotStep {
+    public Records(SlotRange range, ScanPoint from, int maxBytes, ScanRanges within) {
+      this(range, from, maxBytes, within, Optional.empty(), true);
+    }
+
     public Records(SlotRange range, ScanPoint from, int maxBytes) {
       this(range, from, maxBytes, ScanRanges.ALL);
     }
@@ -41,6 +48,35 @@ public sealed interface SlotStep extends StoreStep {
     public static Records of(SlotRange range, ScanRanges parts, int maxBytes) {
       var rest = new Records(range, parts.first(), maxBytes);
       return rest.wanted().equals(parts) ? rest : new Records(range, parts.first(), maxBytes, parts);
+    }
+
+    public Records behind(Optional<Key> key) {
+      return new Records(range, from, maxBytes, within, key, allowsCut);
+    }
+
+    /** The step for the page that follows this answer. */
+    public Records following(SlotAnswer.Records page) {
+      return new Records(range, page.next(), maxBytes, within, page.cutAfter(), allowsCut);
+    }
+
+    /** What a node of format 4 means by this step. */
+    public Records inFormat4() {
+      return new Records(range, from, maxBytes, ScanRanges.ALL, Optional.empty(), false);
+    }
+
+    public boolean hasPassed(Key key) {
+      return after.isPresent() && key.compareTo(after.get()) <= 0;
+    }
+
+    /** Whether a full page of this size ends even between two keys of one position. */
+    public boolean cutsAt(long pageBytes) {
+      return allowsCut && pageBytes > Outlines.LARGE_BYTES;
+    }
+
+    /** The name of an element may be as large as a value. */
+    @Override
+    public long valueBytes() {
+      return after.map(key -> key.bytes().size()).orElse(0);
     }
 
     /** The places whose keys are listed. */
@@ -166,8 +202,8 @@ public sealed interface SlotStep extends StoreStep {
 
   /**
    * Asks a next owner whether it has all that the owners held in that epoch. Answered with
-   * {@link StoreAnswer.Confirmed} if it has, and otherwise with {@link StoreAnswer.Counted}: a number that rises
-   * while it copies the slot.
+   * {@link StoreAnswer.Confirmed} if it has, and otherwise with {@link StoreAnswer.Counted}: a number that rises while
+   * it copies the slot.
    */
   record IsReady(int slot, long since) implements OnSlot {
     /**

@@ -55,7 +55,7 @@ final class Release {
   /** The hashes of this node's parts as they were compared, without the records that it has dropped since. */
   private final TreeMap<Integer, Long> compared = new TreeMap<>();
   private final TreeMap<Key, StoredRecord> page = new TreeMap<>();
-  private ScanPoint next;
+  private SlotStep.Records next;
   private int waiting;
   private boolean isOver;
   private boolean awaitsPage;
@@ -73,7 +73,7 @@ final class Release {
     this.replicasOf = replicasOf;
     this.rate = rate;
     this.onProgress = onProgress;
-    this.next = new ScanPoint(slots.from(), 0);
+    this.next = new SlotStep.Records(slots, new ScanPoint(slots.from(), 0), PAGE_BYTES);
   }
 
   boolean covers(int slot, int otherReplicas) {
@@ -142,7 +142,7 @@ final class Release {
     awaitsPage = false;
     isReading = true;
     var together = new Together(this::confirm);
-    together.ask(context.self(), new SlotStep.Records(slots, next, PAGE_BYTES), context, answer -> {
+    together.ask(context.self(), next, context, answer -> {
       isReading = false;
       if (!(answer.content() instanceof SlotAnswer.Records records) || !take(records)) {
         end();
@@ -161,7 +161,7 @@ final class Release {
     pageBytes = records.bytes();
     rate.onBytes(pageBytes);
     page.keySet().removeIf(key -> replicasOf.applyAsInt(key) != replicas);
-    next = records.next();
+    next = next.following(records);
     distrustChangedParts();
     return true;
   }
@@ -223,7 +223,7 @@ final class Release {
     var together = new Together(later -> {
       page.clear();
       pageBytes = 0;
-      isOver = next.isEnd();
+      isOver = next.from().isEnd();
       awaitsPage = !isOver;
     });
     page.forEach((key, record) -> together.ask(context.self(), new ReapStep.Release(key, record), context,

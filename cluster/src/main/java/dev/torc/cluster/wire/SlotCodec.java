@@ -10,6 +10,7 @@ import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
+import java.util.Optional;
 
 /** The binary form of steps on whole slots and their answers. */
 final class SlotCodec {
@@ -24,10 +25,13 @@ final class SlotCodec {
 
   static void write(SlotStep step, ByteWriter out) {
     switch (step) {
-      case SlotStep.Records records when out.format() > Format.FOURTH && !records.within().equals(ScanRanges.ALL) -> {
+      case SlotStep.Records records when out.format() > Format.FOURTH
+          && (!records.within().equals(ScanRanges.ALL) || records.after().isPresent()) -> {
         writeListing(records, out.u8(RECORDS_WITHIN));
         out.varint(records.within().bounds().size());
         records.within().bounds().forEach(bound -> StepCodec.writePoint(bound, out));
+        out.bool(records.after().isPresent());
+        records.after().ifPresent(out::put);
       }
       case SlotStep.Records records -> writeListing(records, out.u8(RECORDS));
       case SlotStep.IsReady ready -> out.u8(IS_READY).u16(ready.slot()).varint(ready.since());
@@ -43,9 +47,13 @@ final class SlotCodec {
   static SlotStep readStep(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case RECORDS -> new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint());
+      case RECORDS -> {
+        var listing = new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint());
+        yield in.format() > Format.FOURTH ? listing : listing.inFormat4();
+      }
       case RECORDS_WITHIN -> new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint(),
-          new ScanRanges(in.all(2, StepCodec::readPoint)));
+          new ScanRanges(in.all(2, StepCodec::readPoint)))
+          .behind(in.bool() ? Optional.of(Key.read(in)) : Optional.empty());
       case IS_READY -> new SlotStep.IsReady(slot(in.u16()), in.varint());
       case LOSS -> new SlotStep.ReportLoss();
       case ACCEPT_LOSS -> new SlotStep.AcceptLoss(StepCodec.readRanges(in));

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 class CopiedRecordsTest extends CopyRig {
   private static final int RECORDS = 600;
+  private static final String LARGE = "v".repeat(70_000);
   private static final List<Integer> SLOTS = List.of(0, 1, 2, 700, Slot.COUNT - 1);
   private static final CatchUpConfig CONFIG = new CatchUpConfig(4, 60, 10_000, 500, 0, 0, ByteRate.UNLIMITED,
       ByteRate.UNLIMITED);
@@ -115,8 +116,13 @@ class CopiedRecordsTest extends CopyRig {
       stores.put(member.id(), new MemoryReplicaStore(new HybridClock(0, 0), random));
       stores.get(member.id()).trees().partitionBy(counts);
     }
-    while (keys.size() < RECORDS) {
+    while (keys.size() < RECORDS - 4) {
       write(newKey(), SOURCES);
+    }
+    var name = keys.get(random.nextInt(keys.size()));
+    for (int database = 1; database <= 4; database++) {
+      keys.add(new Key(name.bytes(), name.slot(), name.position(), database));
+      write(keys.getLast(), SOURCES);
     }
     own().concern(SLOTS);
     own().forget(false);
@@ -132,9 +138,9 @@ class CopiedRecordsTest extends CopyRig {
     return keys.getLast();
   }
 
-  /** Each write is concurrent with all others, so none may be lost. */
+  /** Each write is concurrent with all others, so none may be lost. Keys outside database 0 begin large. */
   private void write(Key key, Collection<NodeId> nodes) {
-    var record = RecoveryTranscript.record("v", ++writes);
+    var record = RecoveryTranscript.record(key.database() > 0 && !expected.containsKey(key) ? LARGE : "v", ++writes);
     expected.merge(key, record, StoredRecord::merge);
     nodes.forEach(node -> stores.get(node).perform(List.of(new StoreStep.Merge(key, record)), context.now()));
   }
@@ -163,10 +169,13 @@ class CopiedRecordsTest extends CopyRig {
     }
     var received = switch (step) {
       case TreeStep.Compare compare -> compare.among(SlotSet.ALL);
-      case SlotStep.Records it when hasFormat4 -> new SlotStep.Records(it.range(), it.from(), it.maxBytes());
+      case SlotStep.Records it when hasFormat4 -> it.inFormat4();
       default -> step;
     };
     var answer = stores.get(node).perform(List.of(received), context.now()).getFirst();
+    if (answer instanceof SlotAnswer.Records page && !hasFormat4) {
+      assertThat(page.bytes()).isLessThan(2L * LARGE.length());
+    }
     sent += answer instanceof SlotAnswer.Records page ? page.records().size() : 0;
     return answer;
   }

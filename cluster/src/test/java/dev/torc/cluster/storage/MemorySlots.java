@@ -149,11 +149,12 @@ final class MemorySlots implements SlotStates {
     long bytes = 0;
     Key last = null;
     var wanted = listing.wanted();
-    var listed = all.entrySet().stream().filter(entry -> wanted.contains(ScanPoint.of(entry.getKey())));
+    var listed = all.entrySet().stream().filter(entry -> wanted.contains(ScanPoint.of(entry.getKey())))
+        .filter(entry -> !listing.hasPassed(entry.getKey()));
     for (var entry : listed.toList()) {
       var key = entry.getKey();
       boolean parts = last != null && (last.slot() != key.slot() || last.position() != key.position());
-      if (parts && bytes >= listing.maxBytes()) {
+      if ((parts || listing.cutsAt(bytes)) && bytes >= listing.maxBytes()) {
         return new ScanPoint(key.slot(), key.position());
       }
       bytes += taker.applyAsLong(key, entry.getValue()) + key.bytes().size() + 1;

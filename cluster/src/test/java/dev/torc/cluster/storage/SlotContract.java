@@ -78,6 +78,25 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
     }
   }
 
+  /** The keys share a position by their name, or by a collision of hashes. */
+  @Test
+  void onlyItsLastRecordMakesAPageLargerThanWasAskedFor() {
+    var store = store();
+    var keys = IntStream.range(0, 24).mapToObj(i -> new Key(Bytes.of(i % 2 == 0 ? "a" : "ä"), 7, i / 8, i / 2 % 4))
+        .sorted().toList();
+    keys.forEach(key -> one(store, new StoreStep.Merge(key, foreign("v".repeat(100_000), 1))));
+    for (int records : new int[] {1, 3, 12}) {
+      var step = new SlotStep.Records(new SlotRange(7, 7), ScanPoint.START, records * 100_000);
+      assertThat(((SlotAnswer.Records) one(store, step.inFormat4())).records()).hasSize(8 * Math.ceilDiv(records, 8));
+      for (int first = 0; first < keys.size(); first += records) {
+        var page = (SlotAnswer.Records) one(store, step);
+        assertThat(page.records().stream().map(SlotAnswer.Kept::key)).isEqualTo(keys.subList(first, first + records));
+        step = step.following(page);
+      }
+      assertThat(step.from()).isEqualTo(ScanPoint.END);
+    }
+  }
+
   /** Keys of one slot in their order, each name in two databases. */
   private static List<Key> neighbours(int tag, int names) {
     return IntStream.range(0, 2 * names).mapToObj(i -> Key.of(i % 2, Bytes.of("{" + tag + "}" + i / 2))).sorted()

@@ -38,7 +38,7 @@ class ReleaseTest {
   private final StepLog context = new StepLog(node(9));
   private final List<StoreStep> steps = new ArrayList<>();
   private final Release release = new Release(new SlotRange(key(0).slot(), key(0).slot()), 0, store.trees(),
-      key -> 0, new ByteRate(100 << 20), later -> {});
+      key -> key.database() == 1 ? 5 : 0, new ByteRate(100 << 20), later -> {});
 
   ReleaseTest() {
     context.follow(moved(new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow()));
@@ -66,6 +66,19 @@ class ReleaseTest {
     assertThat(store.records()).isEmpty();
   }
 
+  /** The key in database 1 has another N, so it stays. */
+  @Test
+  void largeValuesOfOneNameAreReleasedOneAtATime() {
+    var large = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1), Content.of(Bytes.of(new byte[100_000])));
+    for (int database = 1; database <= 4; database++) {
+      perform(new StoreStep.Merge(Key.of(database, key(0).bytes()), large));
+    }
+    release.begin(context);
+    run();
+    assertThat(release.isOver()).isTrue();
+    assertThat(store.records()).containsOnlyKeys(Key.of(1, key(0).bytes()));
+  }
+
   private List<Key> confirmed() {
     return steps.stream().filter(StoreStep.Confirm.class::isInstance).map(it -> ((StoreStep.Confirm) it).key())
         .toList();
@@ -74,6 +87,7 @@ class ReleaseTest {
   private void run() {
     for (int tick = 0; tick < 100; tick++) {
       context.pass(10);
+      assertThat(release.heldBytes()).isLessThan(200_000);
       if (release.awaitsPage()) {
         release.readPage(context);
       }

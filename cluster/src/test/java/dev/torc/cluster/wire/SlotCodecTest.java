@@ -2,13 +2,16 @@ package dev.torc.cluster.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.ScanRanges;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SlotCodecTest {
@@ -17,7 +20,15 @@ class SlotCodecTest {
     var range = new SlotRange(5, 9);
     var listing = SlotStep.Records.of(range, ScanRanges.of(new SlotRange(6, 7)), 100);
     assertThat(sent(listing, Format.CURRENT)).isEqualTo(listing);
-    assertThat(sent(listing, Format.FOURTH)).isEqualTo(new SlotStep.Records(range, new ScanPoint(6, 0), 100));
+    assertThat(sent(listing, Format.FOURTH))
+        .isEqualTo(new SlotStep.Records(range, new ScanPoint(6, 0), 100).inFormat4());
+  }
+
+  @Test
+  void aListingContinuesWithinAPosition() {
+    var key = Key.of(3, Bytes.of("name"));
+    var listing = new SlotStep.Records(SlotRange.ALL.getFirst(), ScanPoint.of(key), 100).behind(Optional.of(key));
+    assertThat(sent(listing, Format.CURRENT)).isEqualTo(listing);
   }
 
   private static SlotStep sent(SlotStep step, int format) {

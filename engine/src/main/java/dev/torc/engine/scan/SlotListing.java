@@ -12,10 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 
-/**
- * One page of the committed keys in a range of slots, of all shards. It ends only between two positions, as in
- * {@link RecordScan}.
- */
+/** One page of the committed keys in a range of slots, of all shards. */
 final class SlotListing {
   private static final int MAX_BYTES = 4 << 20;
   /** Requests wait while the page is read. */
@@ -43,16 +40,18 @@ final class SlotListing {
       all.seek(wanted.first());
       while (all.isValid()) {
         var here = all.point();
-        if (!here.equals(last) && (bytes >= maxBytes || keys >= MAX_KEYS)) {
+        if ((bytes >= maxBytes || keys >= MAX_KEYS) && (!here.equals(last) || listing.cutsAt(bytes))) {
           return here;
         }
         last = here;
         if (wanted.contains(here)) {
           var key = all.key();
-          var value = all.value();
-          into.add(new SlotAnswer.Kept(key, Bytes.of(value)));
-          bytes += HEAD + key.bytes().size() + value.length;
-          keys++;
+          if (!listing.hasPassed(key)) {
+            var value = all.value();
+            into.add(new SlotAnswer.Kept(key, Bytes.of(value)));
+            bytes += HEAD + key.bytes().size() + value.length;
+            keys++;
+          }
           all.next();
         } else {
           keys += KEYS_FOR_SEEK;
