@@ -181,6 +181,9 @@ final class KeyState {
     }
   }
 
+  /** An {@link Undo} with the id of an entry. It stays after the entry is trimmed. */
+  private static final long UNDO_BYTES = 80;
+
   final KeyCopy copy;
   private final Log log;
   private final long nowMillis;
@@ -332,9 +335,16 @@ final class KeyState {
     var dot = new Dot(Dot.BATCHES, tick());
     var record = head.record.replacedBy(content, VersionVector.EMPTY, dot);
     var layer = content.isCollection() ? new Layer(content.collection().type(), log.epoch()) : null;
-    change(
+    endLayer(
         new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
-    log.onSaved(savedBytes);
+  }
+
+  /** A layer that is older than the savepoint stays in memory, with the names and values of all its writes. */
+  private void endLayer(Head next) {
+    boolean stays = head.layer != null && head.layer.epoch != log.epoch();
+    long layerBytes = stays ? head.bytes - (long) KeyCopy.EACH_BYTES * head.layer.changes.size() : 0;
+    change(next);
+    log.onSaved(Math.max(savedBytes, layerBytes));
     savedBytes = 0;
   }
 
@@ -427,7 +437,8 @@ final class KeyState {
   void trim(SortPosition last, Dot appended, int count) {
     var layer = head.layer;
     long bytes = head.bytes;
-    for (var entry : List.copyOf(layer.added.headMap(last, true).values())) {
+    var trimmed = List.copyOf(layer.added.headMap(last, true).values());
+    for (var entry : trimmed) {
       var id = Element.id(ValueType.STREAM, entry.name());
       var unwritten = layer.set(id, null);
       keepForRollback(id, unwritten);
@@ -438,6 +449,7 @@ final class KeyState {
     layer.floor = last.next();
     if (layer.epoch != log.epoch()) {
       log.add(() -> layer.floor = floor);
+      log.onSaved(UNDO_BYTES * (1 + trimmed.size()));
     }
     var content = collection();
     var dot = new Dot(Dot.BATCHES, tick());
@@ -482,9 +494,7 @@ final class KeyState {
     var dot = new Dot(Dot.BATCHES, tick());
     var record = renewed(new Content(false, Bytes.EMPTY, content.expiresAtMillis(), state), dot);
     log.onWritten(0, Math.max(0, staying.size() - head.layer.changes.size()));
-    change(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
-    log.onSaved(savedBytes);
-    savedBytes = 0;
+    endLayer(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
     return true;
   }
 

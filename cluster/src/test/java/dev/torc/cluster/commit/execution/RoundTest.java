@@ -87,6 +87,27 @@ class RoundTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"HSET k# a b, HSET k# f ?;DEL k#, 10", "SADD k# a, SADD k# ?;SET k# v, 10",
+      "XADD k * f v, XADD k MAXLEN 1 * f v, 60000"})
+  void replacedWritesCountWhileTheyStayInMemory(String creation, String writes, int count) {
+    var run = new Run(0, key -> true);
+    IntStream.range(0, 10).forEach(i -> run.writes(creation.replace("#", "" + i)));
+    var form = writes.replace("?", "x".repeat(1_000_000));
+    var lines = IntStream.range(0, count).boxed().flatMap(i -> Stream.of(form.replace("#", "" + i).split(";")));
+    var jobs = List.of(Run.job(lines.toList(), true, false));
+    var round = new Round<>(jobs, new Round.Setting(run.nowMillis, 0, 6_000, run.isLocal), run.cache);
+    long[] counted = {0};
+
+    round.run((program, keyspace, nowMillis, mostBytes) -> {
+      var reply = SimPrograms.run(program, keyspace, nowMillis, mostBytes);
+      counted[0] = keyspace.writtenBytes();
+      return reply;
+    }, run::perform, cold -> false, () -> false);
+
+    assertThat(counted[0]).isGreaterThan(500_000);
+  }
+
   /** PFCOUNT ends at the first value that it lacks. A run for each key would exceed {@link #MOST_RUNS}. */
   @Test
   void aCommandOnManyOmittedValuesTakesFewRuns() {
