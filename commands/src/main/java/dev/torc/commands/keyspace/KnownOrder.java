@@ -123,7 +123,7 @@ final class KnownOrder {
 
   /** Joins the span with all that it touches. */
   private void learn(Span span, List<KeyElement> found, long bytes) {
-    growth.accept(EACH_BYTES + bytes);
+    growth.accept(EACH_BYTES + bytes + span.from.name().size() + span.to.name().size());
     found.forEach(element -> elements.put(element.position(), element));
     var joined = span;
     for (var entry = spans.floorEntry(span.to); entry != null

@@ -33,7 +33,7 @@ public final class Fetched {
 
   public void onSeen(Need.Look look, StoreAnswer.Seen seen) {
     arrived.add(new Part(look, seen));
-    bytes += KeyCopy.bytes(seen);
+    bytes += KeyCopy.bytes(look.selected(), seen);
   }
 
   /** The own store has read the key. The next run asks it again, whether the cache has kept the key or not. */

@@ -87,8 +87,18 @@ final class KeyCopy {
     this.fingerprint = summary.fingerprint(key, root);
   }
 
-  static long bytes(StoreAnswer.Seen seen) {
-    return EACH_BYTES + AnswerSizes.of(seen);
+  /** A page is kept with the bounds of its range. Ids are a part of the answer. */
+  static long bytes(Selected selected, StoreAnswer.Seen seen) {
+    return EACH_BYTES + AnswerSizes.of(seen) + (selected instanceof Selected.Ids ? 0 : nameBytes(selected));
+  }
+
+  /** The ids or the bounds that a read names. A script can compute any number of long ones. */
+  static long nameBytes(Selected selected) {
+    return switch (selected) {
+      case Selected.Ids some -> some.ids().stream().mapToLong(Bytes::size).sum();
+      case Selected.Range it -> (long) it.from().orElse(Bytes.EMPTY).size() + it.to().orElse(Bytes.EMPTY).size();
+      case Selected.Page page -> 0;
+    };
   }
 
   long bytes() {
@@ -112,7 +122,7 @@ final class KeyCopy {
   void add(Selected selected, StoreAnswer.Seen seen) {
     hasLaterPart |= origin == Origin.MERGED && !root.version().covers(seen.record().version());
     summary = seen.summary();
-    bytes += bytes(seen);
+    bytes += bytes(selected, seen);
     if (selected instanceof Selected.Ids some) {
       some.ids().forEach(id -> learn(id, seen.record().element(id)));
     } else {
@@ -129,7 +139,7 @@ final class KeyCopy {
 
   void add(Need.Look look, StoreAnswer.Seen seen) {
     if (look.isOfValues() && look.selected() instanceof Selected.Ids some) {
-      bytes += bytes(seen);
+      bytes += bytes(some, seen);
       values.put(OWN, seen.record().withElements(List.of()));
       some.ids().forEach(id -> values.put(id, seen.record().element(id)));
     } else {

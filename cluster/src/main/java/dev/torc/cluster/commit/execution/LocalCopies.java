@@ -64,7 +64,7 @@ final class LocalCopies {
       }
       copy.add(selected, seen.get());
       withParts.add(copy);
-      partBytes += KeyCopy.bytes(seen.get());
+      partBytes += KeyCopy.bytes(selected, seen.get());
     }
     return seen;
   }

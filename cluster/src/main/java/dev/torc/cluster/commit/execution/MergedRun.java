@@ -133,7 +133,7 @@ public final class MergedRun {
     var survey = found.surveys().isEmpty() ? NOTHING : found.surveys().getFirst();
     var seen = new StoreAnswer.Seen(found.record(), Summary.NONE, found.lastPlace(), survey);
     copy.add(look, seen);
-    heldBytes += KeyCopy.bytes(seen);
+    heldBytes += KeyCopy.bytes(look.selected(), seen);
     return look.pagesAhead() == 0
         ? Optional.empty()
         : Need.Look.after(look.selected(), seen).map(next -> new Need.Look(look.key(), next, look.pagesAhead() - 1));

@@ -42,6 +42,7 @@ public final class Round<J> {
   /** A run that lacks more ends, because a wrong guess could cause an endless loop. */
   private static final int MOST_NEEDS = 20_000;
   private static final int MOST_NEEDS_ASIDE = 400_000;
+  private static final long MAX_LACKED_NAME_BYTES = 16 << 20;
   /** So many of the declared keys are loaded beside the round. */
   private static final int MOST_LOADED = 256;
 
@@ -296,6 +297,7 @@ public final class Round<J> {
     private final BooleanSupplier isOver;
     private Fetched fetched;
     private boolean guesses;
+    private long lackedNameBytes;
 
     private LackedValues values;
 
@@ -307,6 +309,7 @@ public final class Round<J> {
     private void begin(Fetched next) {
       fetched = next;
       guesses = false;
+      lackedNameBytes = 0;
       values = new LackedValues(next.copies().values(), this::note);
       next.takeIn(cache::findToGrow,
           (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary()))
@@ -401,7 +404,9 @@ public final class Round<J> {
     private void note(Need need) {
       var lacked = needs.computeIfAbsent(done.size(), number -> new ArrayList<>());
       lacked.add(need);
-      if (lacked.size() > (lane.isAside() ? MOST_NEEDS_ASIDE : MOST_NEEDS)) {
+      // The id of an omitted value belongs to its outline.
+      lackedNameBytes += need instanceof Need.Look look && !look.isOfValues() ? KeyCopy.nameBytes(look.selected()) : 0;
+      if (lacked.size() > (lane.isAside() ? MOST_NEEDS_ASIDE : MOST_NEEDS) || lackedNameBytes > MAX_LACKED_NAME_BYTES) {
         throw new Unavailable();
       }
     }

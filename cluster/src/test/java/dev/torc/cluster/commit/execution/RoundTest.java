@@ -69,6 +69,18 @@ class RoundTest {
     LongStream.range(0, SEEDS).forEach(seed -> new Run(SEEDS + seed, key -> key.bytes().text().endsWith("0")).check());
   }
 
+  @ParameterizedTest
+  @CsvSource({"ZLEXCOUNT k [z? +", "ZRANGEBYLEX k [z? +", "ZREVRANGEBYLEX k [a? -"})
+  void theBoundsOfAFetchedRangeCountAsItsMemory(String form) {
+    var run = new Run(0, key -> false);
+    run.writes("ZADD k" + numbered(300, " 0 m#"));
+    var job = Run.job(List.of(form.replace("?", "x".repeat(500_000))), false, false);
+
+    run.runAll(List.of(job));
+
+    assertThat(job.fetched().bytes()).isGreaterThan(500_000);
+  }
+
   @Test
   void streamsAnswerAsTheModel() {
     for (int seed = 0; seed < SEEDS; seed++) {
