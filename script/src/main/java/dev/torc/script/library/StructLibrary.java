@@ -1,6 +1,7 @@
 package dev.torc.script.library;
 
 import dev.torc.script.machine.Arguments;
+import dev.torc.script.machine.Operators;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
 import dev.torc.script.value.NumberScanner;
@@ -213,7 +214,8 @@ final class StructLibrary {
 
   /** {@code c0}: the value before is the size, and no result. */
   private static long previousSize(Arguments in, List<Object> values) {
-    if (values.isEmpty() || !(values.getLast() instanceof Double size)) {
+    Double size = values.isEmpty() ? null : Operators.toNumber(values.getLast());
+    if (size == null) {
       throw in.error("format 'c0' needs a previous size");
     }
     values.removeLast();
