@@ -1,5 +1,6 @@
 package dev.torc.script.library;
 
+import dev.torc.script.code.Arithmetic;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.machine.NativeFunction;
 import dev.torc.script.value.LuaTable;
@@ -33,7 +34,7 @@ final class MathLibrary {
         .add("max", MathLibrary::largest)
         .add("min", MathLibrary::smallest)
         .add("modf", MathLibrary::parts)
-        .add("pow", in -> StrictMath.pow(in.number(1), in.number(2)))
+        .add("pow", in -> Arithmetic.power(in.number(1), in.number(2)))
         .add("rad", in -> in.number(1) * DEGREE)
         .add("random", MathLibrary::random)
         .add("randomseed", in -> {
