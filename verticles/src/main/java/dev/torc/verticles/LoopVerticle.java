@@ -17,6 +17,7 @@ import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Pulse;
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.cluster.version.SiblingLimits;
@@ -36,7 +37,6 @@ import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.console.KeyLookup;
 import dev.torc.verticles.console.NodeFigures;
 import dev.torc.verticles.gossip.ClusterView;
-import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.http.ReadProbe;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.LoopBacklog;
@@ -258,7 +258,7 @@ final class LoopVerticle extends VerticleBase {
         names.replaced().stream().findFirst().map(Member::id));
     node.shared().change(new TopologyRequest(change, Optional.of(newcomer), request.isForced(), isWaiting), context,
         result -> answer.accept(switch (result) {
-          case TopologyRequest.Result.Made made -> JoinRequest.Answer.joined(made.state());
+          case TopologyRequest.Result.Made made -> JoinRequest.Answer.joined(made.state().orElseThrow());
           case TopologyRequest.Result.Refused refused -> JoinRequest.Answer.refused(refused.why());
           case TopologyRequest.Result.Recovered other -> throw new IllegalStateException("not asked for: " + other);
           case TopologyRequest.Result.Unanswered none ->

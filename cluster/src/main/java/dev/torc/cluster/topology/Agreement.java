@@ -159,7 +159,7 @@ public final class Agreement {
         pause(now);
       }
     }
-    if (wishes.isEmpty() && topology.hasSeat(self) && !hasVote()) {
+    if (wishes.isEmpty() && needsSeats()) {
       wishes.add(new Wish(0, this::reseated, now.steadyMillis() + VOTE_MILLIS));
     }
     if (!isLeftOver()) {
@@ -181,9 +181,15 @@ public final class Agreement {
    */
   private boolean isLeftOver() { return votes.epoch() > topology.epoch() && votes.value().isPresent(); }
 
-  /** This node has a seat, but has lost its votes. The next epoch names its new number. */
+  /** Whether this node has lost the votes of its seat, or is the whole council only because of a recovery. */
+  private boolean needsSeats() {
+    return topology.hasSeat(self)
+        && (!hasVote() || topology.council().size() == 1 && nextCouncil(topology).size() > 1 && canDecide());
+  }
+
+  /** Each epoch names a whole council, with the present numbers of its seats. */
   private Optional<Topology> reseated(Topology present) {
-    return present.hasSeat(self) && !hasVote() ? Optional.of(present.withMembers(present.members())) : Optional.empty();
+    return needsSeats() ? Optional.of(present.withMembers(present.members())) : Optional.empty();
   }
 
   public List<TopologyEffect> onMessage(NodeId from, TopologyMessage message, Moment now) {
@@ -256,7 +262,7 @@ public final class Agreement {
   private boolean canDecide() {
     long votes = topology.council().stream().map(Seat::node)
         .filter(node -> (node.equals(self) || isLive(node)) && !voteless.contains(node)).count();
-    var next = Council.of(topology.members(), topology.council(), node -> node.equals(self) || isLive(node));
+    var next = nextCouncil(topology);
     long up = next.stream().filter(node -> node.equals(self) || isLive(node)).count();
     return 2 * votes > topology.council().size() && 2 * up > next.size();
   }
@@ -302,11 +308,14 @@ public final class Agreement {
         round = new Round(topology, topology, List.of());
         askForPromises(QUESTION_MILLIS, now, effects);
       } else {
-        var council = Council.of(next.get().members(), topology.council(), node -> node.equals(self) || isLive(node));
-        round = new Round(topology, next.get(), council);
+        round = new Round(topology, next.get(), nextCouncil(next.get()));
         ask(new Invite(nextId++), INVITE_MILLIS, now, effects);
       }
     }
+  }
+
+  private List<NodeId> nextCouncil(Topology next) {
+    return Council.of(next.members(), topology.council(), node -> node.equals(self) || isLive(node));
   }
 
   private boolean isLive(NodeId node) {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.topology;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotTable;
@@ -178,7 +179,7 @@ public final class Move implements TopologyChange {
         int first = rest.moving[i];
         var next = present.moving().of(first);
         boolean isTarget = isSame(next, target.of(first));
-        var needed = mustBeReady(present.owners().of(first), next, counts);
+        var needed = mustBeReady(present, first, counts, progress.format());
         for (int end = endOfRun(first, present); i < rest.moving.length && rest.moving[i] < end; i++) {
           open += end(rest.moving[i], isTarget, needed) ? 0 : 1;
         }
@@ -251,22 +252,38 @@ public final class Move implements TopologyChange {
 
   /**
    * The next owners that must have what the owners hold before the slot is handed over: the new ones. If keys get fewer
-   * replicas, all of them must, because a write may be on those alone that are no owners any more.
+   * replicas, all of them must, because a write may be on those alone that are no owners any more. For the
+   * local levels, the same holds within each data centre.
    *
    * @param counts every N that keys may have; 0 is the slot's
+   * @param format of the cluster. An owner of format 4 does not get ready for the sake of its data centre
    * @return a new list that the caller may change
    */
-  static List<NodeId> mustBeReady(Holders before, Holders next, List<Integer> counts) {
+  static List<NodeId> mustBeReady(Topology topology, int slot, List<Integer> counts, int format) {
     var nodes = new ArrayList<NodeId>();
     for (int count : counts) {
-      var owners = before.first(count);
-      boolean isFewer = next.first(count).size() < owners.size();
-      for (var node : next.first(count)) {
+      var owners = topology.owners().of(slot).first(count);
+      var next = topology.moving().of(slot).first(count);
+      var shrinking = format > Format.FOURTH ? shrinkingCenters(topology, owners, next) : List.<String>of();
+      for (var node : next) {
+        boolean isFewer = next.size() < owners.size() || shrinking.contains(center(topology, node));
         if ((isFewer || !owners.contains(node)) && !nodes.contains(node)) {
           nodes.add(node);
         }
       }
     }
     return nodes;
+  }
+
+  /** The data centres with fewer next owners than owners. */
+  private static List<String> shrinkingCenters(Topology topology, List<NodeId> owners, List<NodeId> next) {
+    var centers = new ArrayList<String>();
+    owners.forEach(node -> centers.add(center(topology, node)));
+    next.forEach(node -> centers.remove(center(topology, node)));
+    return centers;
+  }
+
+  private static String center(Topology topology, NodeId node) {
+    return topology.member(node).map(member -> member.place().dataCenter()).orElse("");
   }
 }

@@ -1,8 +1,6 @@
 package dev.torc.cluster.topology;
 
 import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.SlotStates;
@@ -35,6 +33,7 @@ public final class NewSlots implements BackgroundTask {
   private final TreeMap<Integer, Long> coming = new TreeMap<>();
   /** The slot at which the present look continues. */
   private int cursor;
+  private int format;
   private int unanswered;
   private long nextLookMillis;
 
@@ -46,13 +45,14 @@ public final class NewSlots implements BackgroundTask {
 
   @Override
   public void onRing(TaskContext context) {
+    format = context.format();
     coming.clear();
     cursor = 0;
     context.ring().topology().ifPresent(topology -> {
       var factors = counts.get();
       for (int from = topology.moving().next(0), end; from < Slot.COUNT; from = topology.moving().next(end)) {
         end = topology.endOfRun(from);
-        if (mustGetReady(from, factors, topology, context.self())) {
+        if (Move.mustBeReady(topology, from, factors, format).contains(context.self())) {
           IntStream.range(from, end).forEach(slot -> coming.put(slot, topology.since().of(slot)));
         }
       }
@@ -63,6 +63,10 @@ public final class NewSlots implements BackgroundTask {
 
   @Override
   public void onTick(TaskContext context) {
+    if (format != context.format()) {
+      onRing(context);
+      return;
+    }
     long now = context.now().steadyMillis();
     if (coming.isEmpty() || now < nextLookMillis) {
       return;
@@ -81,10 +85,6 @@ public final class NewSlots implements BackgroundTask {
     }
     cursor = 0;
     nextLookMillis = now + LOOK_MILLIS;
-  }
-
-  private static boolean mustGetReady(int slot, List<Integer> factors, Topology topology, NodeId self) {
-    return Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), factors).contains(self);
   }
 
   private static boolean isOwner(int slot, List<Integer> factors, TaskContext context) {

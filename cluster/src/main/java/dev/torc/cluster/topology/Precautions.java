@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PositionTable;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;
@@ -11,9 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Finds changes that would risk data or availability. An operator may insist on them.
+ * Finds changes that are impossible, and those that would risk data or availability. An operator may take a risk.
  *
  * @param isUp whether the node can be reached
  * @param name for the texts
@@ -35,6 +38,49 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name,
         .or(() -> change instanceof OperatorChange.Join ? Optional.empty() : withoutMajority(next.get()));
   }
 
+  /** The reason why not even a forced change can be made; empty if there is none. */
+  Optional<String> whyImpossible(OperatorChange change, Topology present) {
+    var copies = present.terms().copies();
+    return switch (change) {
+      case OperatorChange.Weigh it when !present.hasMember(it.id()) -> gone(it.id());
+      case OperatorChange.Relocate it when !present.hasMember(it.id()) -> gone(it.id());
+      case OperatorChange.Cancel it when !present.hasMember(it.id()) -> gone(it.id());
+      case OperatorChange.Replicate it when it.center().isEmpty() && !copies.isSpread() ->
+        Optional.of("each data centre has its own number: " + copies + ". Name the one to change");
+      case OperatorChange.Replicate it when !it.center().isEmpty() && !hasCenter(it, present) ->
+        Optional.of("no node is in the data centre '" + it.center() + "'; there are "
+            + listed(present.members().stream().map(member -> member.place().dataCenter())));
+      case OperatorChange.Arrange it when it.centers(present).isEmpty() ->
+        Optional.of("placement by zones needs several zones, as many as replicas; N is " + copies
+            + ", and the zones are " + listed(present.places().stream().map(RingMember::zone)));
+      default -> exceededLimit(change, present);
+    };
+  }
+
+  private Optional<String> gone(NodeId id) {
+    return Optional.of(name.apply(id) + " is not a member");
+  }
+
+  /** A data centre keeps its number when its last member has gone, as after a recovery. It can then be given up. */
+  private static boolean hasCenter(OperatorChange.Replicate change, Topology present) {
+    return present.members().stream().anyMatch(it -> it.place().dataCenter().equals(change.center()))
+        || change.count() == 0
+            && present.terms().copies().centers().stream().anyMatch(it -> it.center().equals(change.center()));
+  }
+
+  private static String listed(Stream<String> names) {
+    return names.distinct().sorted().collect(Collectors.joining(", "));
+  }
+
+  private static Optional<String> exceededLimit(OperatorChange change, Topology present) {
+    try {
+      change.on(present);
+      return Optional.empty();
+    } catch (IllegalArgumentException beyondLimit) {
+      return Optional.of(beyondLimit.getMessage());
+    }
+  }
+
   /** The node that the change declares dead. */
   public static Optional<NodeId> deadNode(OperatorChange change) {
     return switch (change) {
@@ -50,7 +96,7 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name,
   }
 
   /** The reason to refuse the next topology, if it leaves fewer nodes than replicas. */
-  public static Optional<String> tooFew(Topology present, Topology next) {
+  private static Optional<String> tooFew(Topology present, Topology next) {
     var copies = next.terms().copies();
     var centers = copies.isSpread() ? List.of("") : copies.centers().stream().map(Copies.OfCenter::center).toList();
     for (var center : centers) {
@@ -62,7 +108,13 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name,
             + " replicas" + (center.isEmpty() ? "" : " there"));
       }
     }
-    return Optional.empty();
+    return hasHolder(present) && !hasHolder(next)
+        ? Optional.of("no node would stay in a data centre that is to have replicas")
+        : Optional.empty();
+  }
+
+  private static boolean hasHolder(Topology topology) {
+    return topology.places().stream().anyMatch(it -> topology.terms().copies().in(it.dataCenter()) > 0);
   }
 
   /** @param center empty for all */
@@ -80,7 +132,7 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name,
 
   /** The wanted owners must reach a quorum. A node that joins is not among them, because it has not started yet. */
   private Optional<String> withoutMajority(Topology next) {
-    if (next.members().stream().noneMatch(TopologyMember::isIn)) {
+    if (next.places().stream().map(RingMember::id).allMatch(isUp)) {
       return Optional.empty();
     }
     var target = next.target(PositionTable.EMPTY);
@@ -102,7 +154,7 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name,
 
   /** Half of the owners of each slot must be up. They alone can give its data to the next ones. */
   private Optional<String> unreached(Topology next, int count) {
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
+    for (int slot = 0; slot < Slot.COUNT; slot = next.endOfRun(slot)) {
       var owners = next.owners().of(slot).first(count);
       long up = owners.stream().filter(isUp).count();
       if (2 * up < owners.size()) {

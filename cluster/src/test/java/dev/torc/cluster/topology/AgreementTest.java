@@ -99,6 +99,14 @@ class AgreementTest {
   }
 
   @Test
+  void aRecoveredCouncilGetsAllItsSeatsAgain() {
+    var nodes = council(List.of(2L, 3L));
+    recoveredBy(1, nodes);
+
+    assertThat(nodes.get(new NodeId(1)).topology().council()).hasSize(3).contains(new Seat(new NodeId(2), 4713));
+  }
+
+  @Test
   void aRecoveryCountsTheSlotsOfMembersThatHaveLostTheirDisks() {
     assertThat(recoveredBy(1, council(List.of(2L, 3L)))).containsExactly(new TopologyEffect.Recovered(7, Slot.COUNT));
   }
@@ -172,8 +180,8 @@ class AgreementTest {
         nodes.get(node).recover(7, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), 10_000, new Moment(0, 0)),
         nodes, effects);
     deliver(node, nodes.get(node).onTick(new Moment(100, 100)), nodes, effects);
-    return effects.stream().filter(it -> it instanceof TopologyEffect.Ended || it instanceof TopologyEffect.Recovered)
-        .toList();
+    return effects.stream().filter(it -> it instanceof TopologyEffect.Ended ended && ended.change() == 7
+        || it instanceof TopologyEffect.Recovered).toList();
   }
 
   /** Three members that know that all are up. Some have lost their votes. */

@@ -7,6 +7,7 @@ import static dev.torc.cluster.topology.TopologyExamples.place;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.storage.HintAnswer;
@@ -59,6 +60,28 @@ class MoveWatchTest {
     assertThat(isReady(JOINING.epoch())).isTrue();
     assertThat(isReady(JOINING.epoch() + 1)).as("another move").isFalse();
     assertThat(context.taken()).isEmpty();
+  }
+
+  @Test
+  void ifADataCentreGetsFewerReplicasItsOwnersThatStayAreAwaitedFromFormatFiveOn() {
+    var topology = new OperatorChange.Relocate(node(4), "zone", "west").on(JOINING).orElseThrow();
+    context.format = Format.FOURTH;
+    begin(topology);
+    assertThat(context.taken()).allMatch(it -> it.node().equals(node(4)));
+    assertThat(progress.format()).isEqualTo(Format.FOURTH);
+
+    context.format = Format.CURRENT;
+    look(100);
+    assertThat(context.taken()).hasSize(2 * topology.slotsMoving());
+  }
+
+  @Test
+  void theAwaitedOwnersFollowAChangeOfADataCentreDuringTheMove() {
+    begin(JOINING);
+    context.answer(it -> new StoreAnswer.Confirmed(true));
+    begin(new OperatorChange.Relocate(node(4), "zone", "west").on(JOINING).orElseThrow());
+
+    assertThat(context.taken()).hasSize(2 * JOINING.slotsMoving());
   }
 
   @Test

@@ -6,6 +6,7 @@ import static dev.torc.cluster.topology.TopologyExamples.node;
 import static dev.torc.cluster.topology.TopologyExamples.place;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.storage.SlotStep;
@@ -93,6 +94,19 @@ class NewSlotsTest implements SlotStates {
       });
       assertThat(gained).hasSize(ranges * NewSlots.MARKS_BESIDE_REQUESTS);
     }
+  }
+
+  @Test
+  void ifADataCentreGetsFewerReplicasItsOwnersThatStayGetReadyFromFormatFiveOn() {
+    var context = new StepLog(JOINING.moving().of(JOINING.moving().next(0)).first(0).stream().sorted().toList().get(0));
+    context.format = Format.FOURTH;
+    context.follow(new OperatorChange.Relocate(node(4), "zone", "west").on(JOINING).orElseThrow());
+    task.onRing(context);
+    assertThat(gains(context)).isEmpty();
+
+    context.format = Format.CURRENT;
+    task.onTick(context);
+    assertThat(gains(context)).isNotEmpty().noneMatch(SlotStep.Gain::isNew);
   }
 
   @Test

@@ -46,6 +46,23 @@ class PrecautionsTest {
   }
 
   @Test
+  void aDataCentreWithoutMembersCanBeGivenUp() {
+    var present = new OperatorChange.Replicate("south", 3, false).on(cluster(3, 3)).orElseThrow();
+    var precautions = new Precautions(node -> true, Object::toString, List.of(0));
+
+    assertThat(precautions.whyImpossible(new OperatorChange.Replicate("south", 0, true), present)).isEmpty();
+    assertThat(precautions.whyImpossible(new OperatorChange.Replicate("south", 2, false), present)).isPresent();
+    assertThat(precautions.whyImpossible(new OperatorChange.Replicate("north", 0, true), present)).isPresent();
+  }
+
+  @Test
+  void theLastDataCentreWithMembersKeepsItsReplicas() {
+    var present = new OperatorChange.Replicate("south", 3, false).on(cluster(3, 3)).orElseThrow();
+
+    assertThat(refusal(new OperatorChange.Replicate("dc", 0, false), present)).isPresent();
+  }
+
+  @Test
   void aClusterWithFewerNodesThanReplicasMayGrow() {
     assertThat(refusal(JOIN, cluster(1, 3))).isEmpty();
   }

@@ -1,6 +1,7 @@
 package dev.torc.cluster.topology;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -26,6 +27,7 @@ final class StepLog implements TaskContext {
   private final RandomGenerator random = new SplittableRandom(1);
   final TreeSet<NodeId> down = new TreeSet<>();
   boolean isIdle = true;
+  int format = Format.CURRENT;
   private Ring ring = Ring.empty();
   private long millis = 1_000;
 
@@ -67,6 +69,11 @@ final class StepLog implements TaskContext {
   @Override
   public Ring ring() {
     return ring;
+  }
+
+  @Override
+  public int format() {
+    return format;
   }
 
   @Override

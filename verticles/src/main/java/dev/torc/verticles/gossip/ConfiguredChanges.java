@@ -4,6 +4,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserChange;
 import dev.torc.protocol.acl.UserTable;
@@ -94,7 +95,7 @@ final class ConfiguredChanges {
           LOG.info("the topology follows the changed configuration: {}", change);
           end(change);
         }
-        case TopologyRequest.Result.Refused refused when !areAllUp ->
+        case TopologyRequest.Result.Refused refused when refused.canBeForced() && !areAllUp ->
           LOG.info("the changed configuration waits for other nodes: {}: {}", change, refused.why());
         case TopologyRequest.Result.Refused refused -> {
           LOG.warn("the changed configuration is not applied: {}: {}", change, refused.why());

@@ -8,6 +8,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.topology.Tolerance;
+import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.security.ClusterKey;

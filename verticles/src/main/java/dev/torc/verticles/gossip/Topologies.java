@@ -1,5 +1,7 @@
 package dev.torc.verticles.gossip;
 
+import static dev.torc.cluster.topology.TopologyRequests.CHANGE_MILLIS;
+
 import dev.torc.cluster.membership.GossipEffect;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.message.Member;
@@ -21,13 +23,14 @@ import dev.torc.cluster.topology.Rebalancer;
 import dev.torc.cluster.topology.RollCall;
 import dev.torc.cluster.topology.Target;
 import dev.torc.cluster.topology.TopologyEffect;
+import dev.torc.cluster.topology.TopologyRequest;
+import dev.torc.cluster.topology.TopologyRequests;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.time.SystemClock;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -39,7 +42,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Topologies {
   private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
-  private static final long CHANGE_MILLIS = 10_000;
   private static final long BY_ITSELF = 0;
 
   private final Gossiper gossiper;
@@ -51,14 +53,13 @@ public final class Topologies {
   private final Saved saved;
   private final ConfiguredChanges configured;
   private final LatestUsers latestUsers;
-  private final TreeMap<Long, Consumer<TopologyRequest.Result>> waiting = new TreeMap<>();
   private final DetectorWait<Runnable> detection;
   private Agreement agreement;
+  private TopologyRequests requests;
   private Rebalancer rebalancer;
   private RollCall rollCall;
   private TopologyLog log;
   private Progress progress;
-  private long nextId = 1;
   /** A topology that was chosen, but could not be written yet. */
   private Optional<Topology> unsaved = Optional.empty();
 
@@ -108,9 +109,9 @@ public final class Topologies {
     }
     followPeers();
     // One tick after the first ring, the connections to the other members exist.
-    latestUsers.ask(answer -> askForLatest(answer, now));
+    latestUsers.ask(answer -> perform(requests.askForLatest(answer, LatestUsers.LONGEST_MILLIS, now)));
     unsaved.ifPresent(topology -> perform(List.of(new TopologyEffect.Follow(topology))));
-    perform(agreement.onTick(now));
+    perform(requests.onTick(now));
     configured.onTick(agreement.topology(), gossiper::alive, this::propose, now);
     publication.onUsers(configured.on(agreement.topology().users().table()));
     moveOn(now);
@@ -124,12 +125,6 @@ public final class Topologies {
     var council = rollCall.state(gossiper::alive);
     publication.onCouncil(council);
     log.onCouncil(council, now);
-  }
-
-  private void askForLatest(Consumer<Boolean> answer, Moment now) {
-    long id = nextId++;
-    waiting.put(id, result -> answer.accept(result instanceof TopologyRequest.Result.Made));
-    perform(agreement.change(id, Optional::of, LatestUsers.LONGEST_MILLIS, now));
   }
 
   private void moveOn(Moment now) {
@@ -165,6 +160,7 @@ public final class Topologies {
       return;
     }
     agreement = new Agreement(self, topology, votes, random);
+    requests = new TopologyRequests(agreement, () -> new Precautions(gossiper::alive, this::name, counts()));
     rebalancer = new Rebalancer(self, new Target()::of);
     rollCall = new RollCall(random.nextLong());
     log = new TopologyLog(this::name, topology, now);
@@ -200,24 +196,8 @@ public final class Topologies {
   void request(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
     if (agreement == null || !configured.holds(request, result, SystemClock.now().steadyMillis() + CHANGE_MILLIS)) {
       afterDetection(request.isForced() ? List.of() : Precautions.deadNode(request.change()).stream().toList(),
-          () -> proposeOnLatest(request, result));
+          () -> propose(request, result));
     }
-  }
-
-  /** This node may have missed an epoch. So a request that seems to change nothing asks the council first. */
-  private void proposeOnLatest(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
-    if (agreement == null || request.newcomer().isPresent() || !isPossible(request, agreement.topology(), refused -> {})
-        || request.change().on(agreement.topology()).isPresent()) {
-      propose(request, result);
-      return;
-    }
-    askForLatest(isAnswered -> {
-      if (isAnswered) {
-        propose(request, result);
-      } else {
-        result.accept(new TopologyRequest.Result.Unanswered());
-      }
-    }, SystemClock.now());
   }
 
   private void afterDetection(List<NodeId> dead, Runnable step) {
@@ -225,58 +205,23 @@ public final class Topologies {
   }
 
   private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
-    if (agreement != null && !isPossible(request, agreement.topology(), result)) {
-      return;
-    }
     if (agreement == null) {
       result.accept(new TopologyRequest.Result.Refused("the topology cannot change yet: "
           + ClusterView.whyUnchangeable(gossiper.formed())));
       return;
     }
-    var precautions = new Precautions(gossiper::alive, this::name,
-        ReplicaCounts.of(gossiper.policies().whole()).inUse());
-    var refusal = request.isForced()
-        ? Optional.<String>empty()
-        : precautions.against(request.change(), agreement.topology());
-    if (refusal.isPresent()) {
-      result.accept(new TopologyRequest.Result.Refused(refusal.get()));
-      return;
-    }
-    long id = nextId++;
-    waiting.put(id, made -> {
-      if (made instanceof TopologyRequest.Result.Made) {
-        request.newcomer().ifPresent(this::takeIn);
-        result.accept(new TopologyRequest.Result.Made(gossiper.state()));
+    perform(requests.change(request, made -> {
+      if (made instanceof TopologyRequest.Result.Made && request.newcomer().isPresent()) {
+        takeIn(request.newcomer().get());
+        result.accept(new TopologyRequest.Result.Made(Optional.of(gossiper.state())));
       } else {
         result.accept(made);
       }
-    });
-    perform(agreement.change(id, present -> changed(request, present, refused -> end(id, refused)), CHANGE_MILLIS,
-        SystemClock.now()));
+    }, SystemClock.now()));
   }
 
-  /** Another change may be chosen first. So the nodes that stay are counted again in each epoch. */
-  private static Optional<Topology> changed(TopologyRequest request, Topology present,
-      Consumer<TopologyRequest.Result> onRefused) {
-    if (!request.isWaiting().getAsBoolean() || !isPossible(request, present, onRefused)) {
-      return Optional.empty();
-    }
-    var next = request.change().on(present);
-    var refusal = next.filter(it -> !request.isForced()).flatMap(it -> Precautions.tooFew(present, it));
-    refusal.map(TopologyRequest.Result.Refused::new).ifPresent(onRefused);
-    return refusal.isPresent() ? Optional.empty() : next;
-  }
-
-  /** Two changes may exceed a limit together. The later one must not throw, or the agreement loses its effects. */
-  private static boolean isPossible(TopologyRequest request, Topology present,
-      Consumer<TopologyRequest.Result> onRefused) {
-    try {
-      request.change().on(present);
-      return true;
-    } catch (IllegalArgumentException beyondLimit) {
-      onRefused.accept(new TopologyRequest.Result.Refused(beyondLimit.getMessage()));
-      return false;
-    }
+  private List<Integer> counts() {
+    return ReplicaCounts.of(gossiper.policies().whole()).inUse();
   }
 
   /** The newcomer knows its position from the answer, and the other members hear of it by gossip. */
@@ -292,28 +237,17 @@ public final class Topologies {
   }
 
   private void recoverNow(List<NodeId> lost, Consumer<TopologyRequest.Result> result) {
-    var alive = lost.stream().filter(gossiper::alive).findFirst();
-    if (agreement == null || alive.isPresent()) {
-      result.accept(new TopologyRequest.Result.Refused(alive.map(this::name)
-          .map(node -> node + " is up, so it is not lost").orElse("the cluster is forming")));
+    if (agreement == null) {
+      result.accept(new TopologyRequest.Result.Refused("the cluster is forming"));
       return;
     }
-    long id = nextId++;
-    waiting.put(id, made -> result.accept(switch (made) {
-      case TopologyRequest.Result.Made done -> new TopologyRequest.Result.Refused(
-          "a majority of the council is up, so no recovery is needed. Remove the nodes instead");
-      case TopologyRequest.Result.Unanswered none -> new TopologyRequest.Result.Refused(
-          "a majority of the council is up, but has not answered in " + CHANGE_MILLIS + " ms. Try again");
-      case TopologyRequest.Result.Recovered recovered -> {
+    requests.recover(new ForcedTopology.Loss(lost, rollCall.emptied(), counts()), made -> {
+      if (made instanceof TopologyRequest.Result.Recovered recovered) {
         LOG.warn("an operator has recovered the cluster{}; {} slots may have lost writes",
             lost.isEmpty() ? "" : " without " + lost.stream().map(this::name).toList(), recovered.slotsInDoubt());
-        yield made;
       }
-      case TopologyRequest.Result.Refused refused -> made;
-    }));
-    followPeers();
-    var loss = new ForcedTopology.Loss(lost, rollCall.emptied(), ReplicaCounts.of(gossiper.policies().whole()).inUse());
-    perform(agreement.recover(id, loss, CHANGE_MILLIS, SystemClock.now()));
+      result.accept(made);
+    }, SystemClock.now());
   }
 
   /** An effect that relies on a write follows only after that write. */
@@ -326,9 +260,7 @@ public final class Topologies {
               new PeerMessage.OfTopology(0, 0, gossiper.self().id(), send.message()));
           case TopologyEffect.SaveVotes save -> save(save.votes());
           case TopologyEffect.Follow follow -> follow(follow.topology());
-          case TopologyEffect.Ended ended -> end(ended.change(), ended.isDone()
-              ? new TopologyRequest.Result.Made(gossiper.state())
-              : new TopologyRequest.Result.Unanswered());
+          case TopologyEffect.Ended ended -> end(ended.change(), TopologyRequest.Result.of(ended));
           case TopologyEffect.Recovered recovered -> end(recovered.change(),
               new TopologyRequest.Result.Recovered(recovered.slotsInDoubt()));
         }
@@ -361,10 +293,7 @@ public final class Topologies {
   }
 
   private void end(long change, TopologyRequest.Result result) {
-    var callback = waiting.remove(change);
-    if (callback != null) {
-      callback.accept(result);
-    }
+    perform(requests.onResult(change, result, SystemClock.now()));
   }
 
   /** The topology is on the disk before this node follows it. */

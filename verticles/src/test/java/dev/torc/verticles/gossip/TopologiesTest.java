@@ -21,6 +21,7 @@ import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyExamples;
+import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.engine.config.EngineException;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.security.ClusterKey;
@@ -66,6 +67,7 @@ class TopologiesTest {
   void aProposerWhoseVoteIsNotStoredNeedsAMajorityWithoutIt() {
     var node = memberOf(3);
     node.request(CHANGE, results::add);
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
     node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
     node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
     disk.isFailing = true;
@@ -82,6 +84,7 @@ class TopologiesTest {
   void aChangeIsAnsweredAlthoughItsEpochCannotBeStored() {
     var node = memberOf(3);
     node.request(CHANGE, results::add);
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
     node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
     node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
     node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
@@ -94,17 +97,22 @@ class TopologiesTest {
   @Test
   void ofTwoChangesThatExceedALimitTogetherTheLaterOneIsRefused() {
     var node = memberOf(3);
+    node.onMessage(SECOND,
+        new TopologyMessage.Chosen(new OperatorChange.Relocate(THIRD, "zone", "west").on(disk.topology).orElseThrow()));
     var later = new ArrayList<TopologyRequest.Result>();
     node.request(TopologyRequest.of(new OperatorChange.Replicate("dc", 9, false), true), results::add);
     node.request(TopologyRequest.of(new OperatorChange.Replicate("west", 9, false), true), later::add);
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
+    node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
     node.onMessage(SECOND, new TopologyMessage.Seated(lastQuestion(), 2));
     node.onMessage(THIRD, new TopologyMessage.Seated(lastQuestion(), 3));
     node.onMessage(SECOND, new TopologyMessage.Promised(lastQuestion(), Ballot.NONE, Optional.empty()));
     node.onMessage(SECOND, new TopologyMessage.Accepted(lastQuestion()));
 
     assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Made.class);
-    assertThat(later).singleElement().isInstanceOf(TopologyRequest.Result.Refused.class);
-    assertThat(disk.topology.terms().replicas()).isEqualTo(9);
+    assertThat(later).singleElement().isInstanceOfSatisfying(TopologyRequest.Result.Refused.class,
+        refused -> assertThat(refused.canBeForced()).isFalse());
+    assertThat(disk.topology.terms().replicas()).isEqualTo(9 + 1);
   }
 
   @Test
@@ -178,7 +186,7 @@ class TopologiesTest {
   void aRefusedConfigurationIsAskedForUntilAllMembersAreUp() {
     var topology = TopologyExamples.cluster(3, 3);
     var changes = new ConfiguredChanges(List.of(new OperatorChange.Weigh(SELF, 2)), disk::write);
-    var refused = new TopologyRequest.Result.Refused("too few");
+    var refused = new TopologyRequest.Result.Refused("too few", true);
     var now = SystemClock.now();
 
     changes.onTick(topology, SELF::equals, (request, result) -> result.accept(refused), now);

@@ -2,6 +2,7 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.AclReplies;
 import dev.torc.protocol.acl.Passwords;
@@ -15,7 +16,6 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;

@@ -5,18 +5,17 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Placement;
-import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Precautions;
+import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.TopologyText;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import java.util.List;
@@ -65,7 +64,7 @@ public final class TopologyCommands {
       return;
     }
     if (command.verb() == KvCommand.TopologyVerb.PLACEMENT) {
-      arrange(command, topology.get(), reply);
+      arrange(command, reply);
       return;
     }
     var names = names(command);
@@ -79,7 +78,7 @@ public final class TopologyCommands {
     if (command.verb() == KvCommand.TopologyVerb.CANSTOP) {
       reply.accept(canStop(nodes, shared.current()));
     } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
-      shared.recover(nodes, context, Scopes.nextStep(result -> conclude(result, true, "", reply)));
+      shared.recover(nodes, context, Scopes.nextStep(result -> conclude(result, true, reply)));
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst()), command.isForced(), reply);
     }
@@ -118,13 +117,12 @@ public final class TopologyCommands {
     return isConnected.test(node) && view.standing(node) == ClusterView.Standing.UP;
   }
 
-  /** @param remedy follows the reason of a refusal */
-  private RespValue reply(TopologyRequest.Result result, String remedy) {
+  private RespValue reply(TopologyRequest.Result result) {
     return switch (result) {
       case TopologyRequest.Result.Made made -> RespValue.OK;
       case TopologyRequest.Result.Recovered recovered -> recovery(recovered.slotsInDoubt(), Optional.empty());
       case TopologyRequest.Result.Refused refused ->
-        ErrorCode.ERR.error(refused.why() + remedy);
+        ErrorCode.ERR.error(refused.why() + (refused.canBeForced() ? ". With FORCE the change is made all the same" : ""));
       case TopologyRequest.Result.Unanswered none ->
         ErrorCode.UNCERTAIN.error(shared.whyUnanswered("the change"));
     };
@@ -137,34 +135,29 @@ public final class TopologyCommands {
   }
 
   private void make(OperatorChange change, boolean isForced, Consumer<RespValue> reply) {
-    var remedy = isForced ? "" : ". With FORCE the change is made all the same";
     boolean acceptsLoss = isForced
         && (Precautions.deadNode(change).isPresent() || change instanceof OperatorChange.Replicate it && it.isLost());
     shared.change(TopologyRequest.of(change, isForced), context,
-        Scopes.nextStep(result -> conclude(result, acceptsLoss, remedy, reply)));
+        Scopes.nextStep(result -> conclude(result, acceptsLoss, reply)));
   }
 
-  private void conclude(TopologyRequest.Result result, boolean acceptsLoss, String remedy, Consumer<RespValue> reply) {
+  private void conclude(TopologyRequest.Result result, boolean acceptsLoss, Consumer<RespValue> reply) {
     if (acceptsLoss
         && (result instanceof TopologyRequest.Result.Made || result instanceof TopologyRequest.Result.Recovered)) {
       loss.acceptAfterChange(accepted -> result instanceof TopologyRequest.Result.Recovered recovered
           ? recovery(recovered.slotsInDoubt(), accepted)
           : RespValue.OK, reply);
     } else {
-      reply.accept(reply(result, remedy));
+      reply.accept(reply(result));
     }
   }
 
-  private void arrange(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {
+  private void arrange(KvCommand.Topology command, Consumer<RespValue> reply) {
     var change = Stream.of(Placement.values()).filter(it -> command.node().isWord(it.name())).findFirst()
         .map(OperatorChange.Arrange::new);
     if (change.isEmpty()) {
       reply.accept(
           ErrorCode.ERR.error("PLACEMENT '" + command.node().text() + "' is not allowed, allowed is zones or ring"));
-    } else if (change.get().centers(topology).isEmpty()) {
-      reply.accept(ErrorCode.ERR.error("placement by zones needs several zones, as many as replicas; N is "
-          + topology.terms().copies() + ", and the zones are "
-          + topology.places().stream().map(RingMember::zone).distinct().sorted().collect(Collectors.joining(", "))));
     } else {
       make(change.get(), command.isForced(), reply);
     }
@@ -173,30 +166,8 @@ public final class TopologyCommands {
   private void replicate(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {
     var center = command.node().text();
     var members = topology.members().stream().filter(it -> it.place().dataCenter().equals(center)).toList();
-    if (!center.isEmpty() && members.isEmpty() && !givesUp(center, command.number(), topology)) {
-      reply.accept(ErrorCode.ERR.error("no node is in the data centre '" + center + "'; there are "
-          + topology.members().stream().map(it -> it.place().dataCenter()).distinct().sorted()
-              .collect(Collectors.joining(", "))));
-      return;
-    }
-    if (center.isEmpty() && !topology.terms().copies().isSpread()) {
-      reply.accept(ErrorCode.ERR.error("each data centre has its own number: " + topology.terms().copies()
-          + ". Name the one to change"));
-      return;
-    }
     boolean isLost = command.number() == 0 && members.stream().noneMatch(it -> shared.current().isAlive(it.id()));
-    try {
-      var change = new OperatorChange.Replicate(center, (int) command.number(), isLost);
-      change.on(topology);
-      make(change, command.isForced(), reply);
-    } catch (IllegalArgumentException tooMany) {
-      reply.accept(ErrorCode.ERR.error(tooMany.getMessage()));
-    }
-  }
-
-  /** A data centre keeps its number when its last member has gone, as after a recovery. */
-  static boolean givesUp(String center, long count, Topology topology) {
-    return count == 0 && topology.terms().copies().centers().stream().anyMatch(it -> it.center().equals(center));
+    make(new OperatorChange.Replicate(center, (int) command.number(), isLost), command.isForced(), reply);
   }
 
   private static OperatorChange change(KvCommand.Topology command, NodeId node) {

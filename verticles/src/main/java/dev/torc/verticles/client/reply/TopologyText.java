@@ -32,7 +32,8 @@ public final class TopologyText {
       }
     }
     topology.members().stream()
-        .filter(member -> view.balance().slotsLeft() > 0 && !member.isDead() && !view.isAlive(member.id()))
+        .filter(member -> view.balance().slotsLeft() > 0 || !member.isIn())
+        .filter(member -> !member.isDead() && !view.isAlive(member.id()))
         .forEach(member -> text.append(down(view.name(member.id()), member)).append('\n'));
     council.ifPresent(trouble -> text.append("advice: ").append(trouble).append('\n'));
     view.advice().forEach(advice -> text.append("advice: ").append(advice.text()).append('\n'));

@@ -2,8 +2,6 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyExamples;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
@@ -47,12 +45,9 @@ class TopologyCommandsTest extends SharedNode {
   }
 
   @Test
-  void aDataCentreWithoutMembersCanBeGivenUp() {
-    var topology = new OperatorChange.Replicate("south", 3, false).on(TopologyExamples.cluster(3, 3)).orElseThrow();
-
-    assertThat(TopologyCommands.givesUp("south", 0, topology)).isTrue();
-    assertThat(TopologyCommands.givesUp("south", 2, topology)).isFalse();
-    assertThat(TopologyCommands.givesUp("north", 0, topology)).isFalse();
+  void theRefusalOfAnImpossibleChangeDoesNotSuggestForce() {
+    assertThat(client.askAll("KV.TOPOLOGY REPLICAS nowhere 1", "KV.TOPOLOGY PLACEMENT zones"))
+        .allSatisfy(reply -> assertThat(reply).startsWith("-ERR").doesNotContain("FORCE"));
   }
 
   @Test

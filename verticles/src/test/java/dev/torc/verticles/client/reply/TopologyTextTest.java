@@ -102,6 +102,14 @@ class TopologyTextTest {
   }
 
   @Test
+  void aLeavingNodeThatIsDownIsNamedAlthoughItOwnsNoSlot() {
+    var topology = new OperatorChange.Join(place(4), Optional.empty()).on(FIRST)
+        .flatMap(new OperatorChange.Cancel(new NodeId(4))::on).orElseThrow();
+
+    assertThat(text(Ring.of(topology, FOUNDERS), 0, 3)).contains("Start it, or run: torc remove n4");
+  }
+
+  @Test
   void aNodeWithANewWeightChangesItsShare() {
     assertThat(lines(new OperatorChange.Weigh(new NodeId(3), 2))).contains(
         "n3 changes its share: it holds 16,384 of 16,384 slots");

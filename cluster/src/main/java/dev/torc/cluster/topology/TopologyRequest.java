@@ -1,8 +1,7 @@
-package dev.torc.verticles.gossip;
+package dev.torc.cluster.topology;
 
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.topology.OperatorChange;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
@@ -22,14 +21,30 @@ public record TopologyRequest(OperatorChange change, Optional<Member> newcomer, 
 
   /** The result of a request. */
   public sealed interface Result {
-    /** The topology has the change. The slots follow. */
-    record Made(GossipMessage.State state) implements Result {}
+    static Result of(TopologyEffect.Ended ended) {
+      return ended.isDone() ? new Made(Optional.empty()) : new Unanswered();
+    }
+
+    /**
+     * The topology has the change. The slots follow.
+     *
+     * @param state what a newcomer starts with; the shell adds it
+     */
+    record Made(Optional<GossipMessage.State> state) implements Result {}
 
     /** This node has decided alone. */
     record Recovered(int slotsInDoubt) implements Result {}
 
-    /** Nothing was changed. */
-    record Refused(String why) implements Result {}
+    /**
+     * Nothing was changed.
+     *
+     * @param canBeForced whether the reason is a risk that an operator may take
+     */
+    record Refused(String why, boolean canBeForced) implements Result {
+      public Refused(String why) {
+        this(why, false);
+      }
+    }
 
     /** No majority of the council answered in time. The change may still be made. */
     record Unanswered() implements Result {}
