@@ -252,8 +252,8 @@ public final class Move implements TopologyChange {
 
   /**
    * The next owners that must have what the owners hold before the slot is handed over: the new ones. If keys get fewer
-   * replicas, all of them must, because a write may be on those alone that are no owners any more. For the
-   * local levels, the same holds within each data centre.
+   * replicas, all of them must, because a write may be on those alone that are no owners any more. For the local
+   * levels, the same holds within each data centre.
    *
    * @param counts every N that keys may have; 0 is the slot's
    * @param format of the cluster. An owner of format 4 does not get ready for the sake of its data centre

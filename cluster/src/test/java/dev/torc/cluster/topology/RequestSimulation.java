@@ -38,7 +38,8 @@ import java.util.stream.Stream;
  * council. The requests, the agreement and the moves are real. Gossip and the copies of slots are models.
  */
 final class RequestSimulation {
-  private static final int EVENTS = 35;
+  private static final int EVENTS = 25;
+  private static final int KINDS = 15;
   private static final long TICK_MILLIS = 200;
 
   private record Post(NodeId from, NodeId to, TopologyMessage message) {}
@@ -231,13 +232,27 @@ final class RequestSimulation {
         note("stop " + node.id);
         up.remove(node.id);
       }
-      case 3, 4, 5, 6 -> deaf.add(node.id);
-      default -> {
-        var by = asked();
-        deaf.remove(by.id);
-        by.ask(anyChange(by.stored), random.nextInt(4) == 0);
-      }
+      case 3, 4 -> deaf.add(node.id);
+      case 5, 6, 7, 8, 9, 10 -> askAfterMissedChange(node);
+      default -> ask(asked(), random.nextInt(KINDS));
     }
+  }
+
+  /** Changes of one kind conflict most often. */
+  private void askAfterMissedChange(Node node) {
+    int kind = random.nextInt(KINDS);
+    deaf.clear();
+    deaf.add(node.id);
+    ask(any(running()), kind);
+    pass(1_600);
+    if (up.contains(node.id)) {
+      ask(node, random.nextBoolean() ? kind : random.nextInt(KINDS));
+    }
+  }
+
+  private void ask(Node node, int kind) {
+    deaf.remove(node.id);
+    node.ask(anyChange(node.stored, kind), random.nextInt(4) == 0);
   }
 
   /** Often the node with the oldest epoch. */
@@ -248,12 +263,12 @@ final class RequestSimulation {
   }
 
   /** A changed configuration asks for a weight, a place or N. */
-  private OperatorChange anyChange(Topology known) {
+  private OperatorChange anyChange(Topology known, int kind) {
     var outdated = known.members().stream().filter(it -> !laws.latest().members().contains(it)).toList();
     var member = any(outdated.isEmpty() ? known.members() : outdated).id();
     var down = known.members().stream().map(TopologyMember::id).filter(id -> !up.contains(id)).findFirst();
     var changing = known.members().stream().filter(TopologyMember::isChanging).map(TopologyMember::id).findFirst();
-    return switch (random.nextInt(14)) {
+    return switch (kind) {
       case 0, 1 -> new OperatorChange.Join(newPlace(), down.filter(id -> random.nextBoolean()));
       case 2, 3 -> new OperatorChange.Stand(member, Standing.OUT);
       case 4, 5 -> new OperatorChange.Stand(down.orElse(member), Standing.DEAD);

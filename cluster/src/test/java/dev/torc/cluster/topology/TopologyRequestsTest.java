@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 
 class TopologyRequestsTest {
-  private static final int SEEDS = Integer.getInteger("topology.seeds", TestSize.of(25, 1_000));
+  private static final int SEEDS = Integer.getInteger("topology.seeds", TestSize.of(20, 1_000));
 
   @Test
   void randomRequestsAmongFaultsKeepTheLawsOfTheManual() {

@@ -122,7 +122,8 @@ public final class TopologyCommands {
       case TopologyRequest.Result.Made made -> RespValue.OK;
       case TopologyRequest.Result.Recovered recovered -> recovery(recovered.slotsInDoubt(), Optional.empty());
       case TopologyRequest.Result.Refused refused ->
-        ErrorCode.ERR.error(refused.why() + (refused.canBeForced() ? ". With FORCE the change is made all the same" : ""));
+        ErrorCode.ERR.error(refused.why()
+            + (refused.canBeForced() ? ". With FORCE the change is made all the same" : ""));
       case TopologyRequest.Result.Unanswered none ->
         ErrorCode.UNCERTAIN.error(shared.whyUnanswered("the change"));
     };
