@@ -153,7 +153,7 @@ class MoveWatchTest {
   void theSlowerOfTwoNewOwnersIsNotStuckWhileItCopies() {
     var growing = moved(new OperatorChange.Replicate("", 3, false).on(cluster(3, 1)).orElseThrow());
     int slot = growing.moving().next(0);
-    var newOwners = Move.mustBeReady(growing.owners().of(slot), growing.moving().of(slot), List.of(0));
+    var newOwners = Move.mustBeReady(growing, slot, List.of(0), Format.CURRENT);
     assertThat(newOwners).hasSize(2);
     var fast = newOwners.getFirst();
     begin(growing);
