@@ -204,6 +204,9 @@ final class ProgramRun {
       var executed = interpreter.execute(BlockingCommand.inTransaction(command), keyspace, input(isInScript));
       refuseIfRepeated(executed.isTooLarge());
       if (executed.isTooLarge()) {
+        if (!isInScript) {
+          refuseIfTransaction(executed.reply());
+        }
         onLimit(interpreter.limits().error());
       }
       checkWrites();
@@ -304,6 +307,7 @@ final class ProgramRun {
           + " ms (request.script-timeout)" + NOTHING_WRITTEN);
     }
     if (ended.end() == End.MEMORY) {
+      refuseIfTransaction(ended.reply());
       onLimit("its Lua values need more than " + setting.limits.scriptBytes() + " bytes");
     }
     if (ended.end() != End.RETURNED) {
@@ -392,6 +396,13 @@ final class ProgramRun {
           ? largeBytes + " bytes that the node with the least memory has for its keys and writes"
           : ProgramLimits.MOST_RECORDS + " keys and elements or the " + writtenLimit(false) + " bytes of a batch";
       throw new Stopped(subject + " needs more than the " + limit + NOTHING_WRITTEN);
+    }
+  }
+
+  /** Redis would have run a step that reaches a limit here. So the other steps may depend on it. */
+  private void refuseIfTransaction(RespValue atLimit) {
+    if (program.work() instanceof Program.Transaction && atLimit instanceof RespValue.Error error) {
+      throw new Stopped(error.text() + NOTHING_WRITTEN);
     }
   }
 

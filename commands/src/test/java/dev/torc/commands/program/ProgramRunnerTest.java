@@ -244,6 +244,18 @@ class ProgramRunnerTest {
   }
 
   @Test
+  void aTransactionAppliesNothingIfOneStepReachesALimit() {
+    node.ask("SETRANGE v 999999 x");
+
+    for (var step : List.<Program.Step>of(words("MGET" + " v".repeat(20)), node.script("return ('x'):rep(1e9)"))) {
+      assertThat(node.ask(multi(words("INCR n"), step, words("DEL v")))).startsWith("-ERR ")
+          .endsWith("nothing was written");
+      assertThat(node.ask("EXISTS n")).isEqualTo(":0");
+      assertThat(node.ask("EXISTS v")).isEqualTo(":1");
+    }
+  }
+
+  @Test
   void aSingleCommandIsLimitedOnlyByBytesAndIsMarkedAboveThem() {
     var add = Stream.concat(split("SADD s").stream(),
         IntStream.rangeClosed(0, ProgramLimits.MOST_RECORDS).mapToObj(i -> Bytes.of("m" + i))).toList();

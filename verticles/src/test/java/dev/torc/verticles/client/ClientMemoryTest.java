@@ -171,8 +171,8 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
-  void aCommandOfATransactionThatFindsNoRoomHasItsOwnError() {
-    assertThat(client.askAll("MULTI", "MGET" + words("large", 10), "EXEC").getLast()).startsWith("[-ERR")
+  void aCommandThatFindsNoRoomFailsItsTransaction() {
+    assertThat(client.askAll("MULTI", "MGET" + words("large", 10), "EXEC").getLast()).startsWith("-ERR")
         .contains(NEEDS_MORE);
   }
 
