@@ -94,12 +94,12 @@ final class JsonEncoder {
     }
   }
 
-  /** The largest key if all keys are whole numbers from 1 on, else -1. */
+  /** The largest key if all keys are whole numbers from 1 on that fit an int, else -1. */
   private int arrayLength(LuaTable table) {
     double largest = 0;
     long items = 0;
     for (int at = table.next(-1); at >= 0; at = table.next(at)) {
-      if (!(table.keyAt(at) instanceof Double key) || key < 1 || Math.floor(key) != key) {
+      if (!(table.keyAt(at) instanceof Double key) || key < 1 || (int) (double) key != key) {
         return -1;
       }
       largest = Math.max(largest, key);
