@@ -9,8 +9,8 @@ import java.util.List;
  * @param seed the first state of {@code math.random}
  * @param memoryBytes the limit of all values that the script can reach at the same time
  */
-public record ScriptInput(List<Bytes> keys, List<Bytes> arguments, int seed, long memoryBytes) {
-  /** The seed with which Redis starts. */
+public record ScriptInput(List<Bytes> keys, List<Bytes> arguments, long seed, long memoryBytes) {
+  /** For a run whose random numbers need not differ from those of others. */
   public static final int FIRST_SEED = 0x1234_ABCD;
 
   public static final long MAX_MEMORY_BYTES = 1 << 30;

@@ -290,7 +290,7 @@ final class ProgramRun {
     int selected = database;
     int firstEvent = events.size();
     int firstMessage = messages.size();
-    var input = new ScriptInput(call.keys(), call.arguments(), random.nextInt(),
+    var input = new ScriptInput(call.keys(), call.arguments(), random.nextLong(),
         Math.min(setting.limits.scriptBytes(), setting.mostBytes));
     var ended = setting.code.run(call, input, new RunningScript(this, setting, user, call.isReadOnly()));
     database = selected;

@@ -18,6 +18,7 @@ import dev.torc.protocol.resp.RespVersion;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -126,6 +127,20 @@ class ProgramRunnerTest {
     assertThat(node.runAll(time, time, chance, chance)).extracting(Executing::text).isEqualTo(first);
     node.seed++;
     assertThat(first).doesNotContain(node.ask(chance));
+  }
+
+  /** With seeds of 32 bits, about ten of these tokens would be repeated. */
+  @Test
+  void manyScriptsMakeDifferentRandomTokens() {
+    var token = node.script("return {math.random(1e9), math.random(1e9), math.random(1e9)}");
+    var calls = Collections.nCopies(1_000, Program.of(0, token));
+    var tokens = new HashSet<Bytes>();
+    for (int request = 0; request < 300; request++) {
+      node.seed++;
+      node.run(calls).forEach(result -> tokens.add(result.reply()));
+    }
+
+    assertThat(300_000 - tokens.size()).as("repeated tokens").isZero();
   }
 
   @Test

@@ -69,7 +69,7 @@ public final class Libraries {
   }
 
   /** A machine that is ready to run a script. */
-  public static Machine machine(ScriptHost host, long memoryBytes, int seed, List<Bytes> keys, List<Bytes> arguments) {
+  public static Machine machine(ScriptHost host, long memoryBytes, long seed, List<Bytes> keys, List<Bytes> arguments) {
     var machine = machine(host, memoryBytes, seed);
     var globals = GLOBALS.copy(machine.memory());
     globals.put(ALL, globals);
@@ -79,12 +79,12 @@ public final class Libraries {
     return machine;
   }
 
-  private static Machine machine(ScriptHost host, long memoryBytes, int seed) {
+  private static Machine machine(ScriptHost host, long memoryBytes, long seed) {
     return new Machine(host, new RunState(seed), memoryBytes, OF_STRINGS, BaseLibrary.NEXT, BaseLibrary.NEXT_INDEX);
   }
 
   /** A machine for code that only registers functions. */
-  public static Machine loader(ScriptHost host, long memoryBytes, int seed) {
+  public static Machine loader(ScriptHost host, long memoryBytes, long seed) {
     var machine = machine(host, memoryBytes, seed);
     machine.setGlobals(GLOBALS_OF_LOADING);
     return machine;

@@ -19,7 +19,7 @@ final class RunState implements LibraryState {
   /** Whether the code of the library has ended. A function may have kept the means to register. */
   boolean isLoaded;
 
-  RunState(int seed) {
+  RunState(long seed) {
     random = new RandomNumbers(seed);
   }
 
