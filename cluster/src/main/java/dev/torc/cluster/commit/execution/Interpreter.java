@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.execution;
 
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.protocol.Bytes;
+import java.util.function.ObjLongConsumer;
 
 /** Runs the program of a request. A run has no effect but its result and its calls to the keyspace. */
 public interface Interpreter {
@@ -11,4 +12,13 @@ public interface Interpreter {
    * @param mostBytes limits the memory of the run, below the limits of the node
    */
   Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes);
+
+  /**
+   * Blocks until the node has room for a further long script.
+   *
+   * @param run gets an interpreter for one run, and the milliseconds of the wait
+   */
+  default void admitLongScript(ObjLongConsumer<Interpreter> run) {
+    run.accept(this, 0);
+  }
 }

@@ -22,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -112,6 +113,10 @@ public final class Round<J> {
   private List<Group<J>> groups = List.of();
   /** Null unless the round runs aside. */
   private BitSet killed;
+  /** Null unless the round runs a script aside. */
+  private LongConsumer onAdmitted;
+  /** The time of the setting, plus the wait for other long scripts. */
+  private long nowMillis;
 
   public Round(List<Job<J>> jobs, Setting setting, CopyCache cache) {
     this(jobs, setting, cache, Lane.UNLIMITED);
@@ -122,6 +127,7 @@ public final class Round<J> {
     this.lane = lane;
     this.jobs = jobs;
     this.setting = setting;
+    this.nowMillis = setting.nowMillis;
     this.cache = cache;
     this.changes = cache.takeChanges();
     this.joined = new int[jobs.size()];
@@ -135,9 +141,34 @@ public final class Round<J> {
    */
   public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, Predicate<Key> isCold,
       BooleanSupplier isOver) {
+    if (onAdmitted == null) {
+      runJobs(interpreter, store, isCold, isOver);
+      return;
+    }
+    interpreter.admitLongScript((admitted, waitedMillis) -> {
+      if (waitedMillis > 0) {
+        nowMillis += waitedMillis;
+        onAdmitted.accept(nowMillis);
+      }
+      runJobs(admitted, store, isCold, isOver);
+    });
+  }
+
+  /**
+   * The round waits for the long scripts of the whole node. Expiries count from the end of that wait.
+   *
+   * @param afterWait gets that wall time, on the thread of the round
+   */
+  public Round<J> asLongScript(LongConsumer afterWait) {
+    onAdmitted = afterWait;
+    return this;
+  }
+
+  private void runJobs(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, Predicate<Key> isCold,
+      BooleanSupplier isOver) {
     cache.apply(changes);
     var reads = new StoreReads(store, isOver);
-    var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
+    var keyspace = new BatchKeyspace(reads, nowMillis, setting.leastHlc, 0);
     keyspace.killed = killed;
     long bytes = 0;
     while (done.size() < jobs.size()
@@ -180,12 +211,12 @@ public final class Round<J> {
         return Bytes.EMPTY;
       }
       reads.guesses = job.guesses;
-      keyspace.readyMillis = job.readyMillis;
+      keyspace.readyMillis = nowMillis > setting.nowMillis ? nowMillis : job.readyMillis;
       var reply = switch (job.work) {
         case Work.Program it when it.equals(Work.NOTHING) -> Bytes.EMPTY;
-        case Work.Program it -> interpreter.run(it.encoded(), keyspace, setting.nowMillis, job.mostBytes);
-        case Work.Publish it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
-        case Work.OnRecord it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
+        case Work.Program it -> interpreter.run(it.encoded(), keyspace, nowMillis, job.mostBytes);
+        case Work.Publish it -> RecordReply.of(it, job.first, keyspace, nowMillis);
+        case Work.OnRecord it -> RecordReply.of(it, job.first, keyspace, nowMillis);
       };
       if (job.isKept || keyspace.hasWritten()) {
         keyspace.state(job.first);

@@ -98,7 +98,7 @@ final class Execution extends CompositeCoordination {
   /** Whether it is among the {@link LongRequests}. */
   boolean isAside;
   boolean callsScripts;
-  /** Wall time. */
+  /** Wall time. A round aside also writes it. */
   private long readyMillis;
   /** Its programs that SCRIPT KILL has ended, and that no further run begins. Only a round of it writes them. */
   final BitSet killed = new BitSet(0);
@@ -201,6 +201,11 @@ final class Execution extends CompositeCoordination {
     readyMillis = context.now().wallMillis();
     queuedMillis = triedSinceMillis;
     executor.onArrived(this, context);
+  }
+
+  /** Its round has waited for other long scripts until this time. */
+  void onAdmitted(long wallMillis) {
+    readyMillis = wallMillis;
   }
 
   /** A round has run it between these times. The wait before a further attempt counts as a part of the one before. */

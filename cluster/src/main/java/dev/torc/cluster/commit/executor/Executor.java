@@ -283,8 +283,9 @@ public final class Executor {
           .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
       return Place.of(key, levels.requirements().replicas(key), levels.ring());
     }, execution.request.anchor()));
-    return new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
+    var aside = new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
         new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas)).withKilled(execution.killed);
+    return execution.callsScripts ? aside.asLongScript(execution::onAdmitted) : aside;
   }
 
   /** Reads a {@linkplain Round#isRemote remote} key for a round that waits for the answer. */

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,11 +99,18 @@ public final class NodeInterpreter implements Interpreter {
 
   @Override
   public Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
-    var host = new Host(keyspace.isAside());
+    return new Host(keyspace.isAside()).run(program, keyspace, nowMillis, mostBytes);
+  }
+
+  @Override
+  public void admitLongScript(ObjLongConsumer<Interpreter> run) {
+    var host = new Host(true);
+    long startNanos = SystemClock.nanos();
     try {
-      return (host.isAside ? asideRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
+      host.onScript();
+      run.accept(host::run, (SystemClock.nanos() - startNanos) / 1_000_000);
     } finally {
-      host.permits.forEach(Semaphore::release);
+      host.release();
     }
   }
 
@@ -154,6 +162,19 @@ public final class NodeInterpreter implements Interpreter {
 
     private Host(boolean isAside) {
       this.isAside = isAside;
+    }
+
+    private Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
+      try {
+        return (isAside ? asideRunner : runner).run(program, keyspace, nowMillis, mostBytes, this);
+      } finally {
+        release();
+      }
+    }
+
+    private void release() {
+      permits.forEach(Semaphore::release);
+      permits.clear();
     }
 
     private void onScript() {
