@@ -6,6 +6,7 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Placement;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Precautions;
@@ -18,6 +19,7 @@ import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -68,13 +70,14 @@ public final class TopologyCommands {
       return;
     }
     var names = names(command);
-    var unknown = names.stream().filter(name -> find(name).isEmpty()).findFirst();
+    var members = shared.current().ringMembers();
+    var unknown = names.stream().filter(name -> find(name, members, topology.get()).isEmpty()).findFirst();
     if (unknown.isPresent()) {
       reply.accept(ErrorCode.ERR.error("no node has the name '" + unknown.get() + "'; the nodes are "
-          + String.join(", ", shared.current().ringMembers().stream().map(Member::name).toList())));
+          + String.join(", ", members.stream().map(Member::name).toList())));
       return;
     }
-    var nodes = names.stream().map(name -> find(name).orElseThrow()).distinct().toList();
+    var nodes = names.stream().map(name -> find(name, members, topology.get()).orElseThrow()).distinct().toList();
     if (command.verb() == KvCommand.TopologyVerb.CANSTOP) {
       reply.accept(canStop(nodes, shared.current()));
     } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
@@ -182,10 +185,11 @@ public final class TopologyCommands {
     };
   }
 
-  /** By name, or by id if two nodes have one name. */
-  private Optional<NodeId> find(String node) {
-    var members = shared.current().ringMembers();
+  /** By id or by name. A replacement may have the name of the replaced member. The name then means the replacement. */
+  static Optional<NodeId> find(String node, List<Member> members, Topology topology) {
+    Comparator<Member> stayingFirst = Comparator
+        .comparing(member -> topology.member(member.id()).map(TopologyMember::standing).orElse(Standing.DEAD));
     return members.stream().filter(member -> member.id().toString().equals(node)).findFirst()
-        .or(() -> members.stream().filter(member -> member.name().equals(node)).findFirst()).map(Member::id);
+        .or(() -> members.stream().filter(member -> member.name().equals(node)).min(stayingFirst)).map(Member::id);
   }
 }

@@ -2,9 +2,15 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyExamples;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
@@ -48,6 +54,20 @@ class TopologyCommandsTest extends SharedNode {
   void theRefusalOfAnImpossibleChangeDoesNotSuggestForce() {
     assertThat(client.askAll("KV.TOPOLOGY REPLICAS nowhere 1", "KV.TOPOLOGY PLACEMENT zones"))
         .allSatisfy(reply -> assertThat(reply).startsWith("-ERR").doesNotContain("FORCE"));
+  }
+
+  @Test
+  void theNameOfTwoMembersMeansTheOneThatStays() {
+    var ids = List.of(new NodeId(1), new NodeId(2));
+    var members = ids.stream().map(id -> Member.founding(id, "n1", 1, "127.0.0.1", 7_001, 17_001, "zone", "dc", 1))
+        .toList();
+    for (var standing : List.of(Standing.OUT, Standing.DEAD)) {
+      for (int i = 0; i < ids.size(); i++) {
+        var topology = new OperatorChange.Stand(ids.get(i), standing).on(TopologyExamples.cluster(2, 2)).orElseThrow();
+        assertThat(TopologyCommands.find("n1", members, topology)).contains(ids.get(1 - i));
+        assertThat(TopologyCommands.find(ids.get(i).toString(), members, topology)).contains(ids.get(i));
+      }
+    }
   }
 
   @Test
