@@ -42,7 +42,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
     var changes = new ArrayList<OperatorChange>(users.since(ConfiguredUsers.kept(engine)));
     ConfiguredPlace.kept(engine).ifPresent(last -> changes.addAll(place.since(last, self)));
     if (changes.isEmpty()) {
-      RocksEngine.outlastStall(this::configured);
+      RocksEngine.outlastStall(() -> configured(List.of()));
     }
     return new Topologies.Saved(later, votes, votes.isEmpty() && engine.slots().isCatchingUp(), changes);
   }
@@ -68,10 +68,13 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
     engine.save(VOTES, TopologyCodec.encode(votes));
   }
 
+  /** The users come first, and are saved together. */
   @Override
-  public void configured() {
-    place.keep(engine);
-    users.keep(engine);
+  public void configured(List<OperatorChange> left) {
+    if (left.stream().noneMatch(OperatorChange.ChangeUsers.class::isInstance)) {
+      ConfiguredPlace.kept(engine).map(last -> place.without(left, last)).orElse(place).keep(engine);
+      users.keep(engine);
+    }
   }
 
   @Override

@@ -39,6 +39,14 @@ record ConfiguredPlace(int weight, String zone, String dataCenter, int replicas)
     engine.save(FILE, (weight + " " + zone + " " + dataCenter + " " + replicas).getBytes(StandardCharsets.UTF_8));
   }
 
+  /** These settings, but those of the last start where a change is left. */
+  ConfiguredPlace without(List<OperatorChange> left, ConfiguredPlace last) {
+    var weighed = left.stream().anyMatch(OperatorChange.Weigh.class::isInstance) ? last : this;
+    var located = left.stream().anyMatch(OperatorChange.Relocate.class::isInstance) ? last : this;
+    var replicated = left.stream().anyMatch(OperatorChange.Replicate.class::isInstance) ? last : this;
+    return new ConfiguredPlace(weighed.weight, located.zone, located.dataCenter, replicated.replicas);
+  }
+
   /** The changes that the operator has made in the configuration of this node. */
   List<OperatorChange> since(ConfiguredPlace last, NodeId self) {
     var changes = new ArrayList<OperatorChange>();

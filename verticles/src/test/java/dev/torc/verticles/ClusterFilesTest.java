@@ -95,7 +95,10 @@ class ClusterFilesTest {
         new OperatorChange.Replicate("", 5, false));
     assertThat(changed.saved(Optional.empty()).configured()).isEqualTo(expected);
     assertThat(changed.saved(Optional.empty()).configured()).as("until they are made").isEqualTo(expected);
-    changed.configured();
+    var left = List.<OperatorChange>of(expected.getLast());
+    changed.configured(left);
+    assertThat(changed.saved(Optional.empty()).configured()).as("each is made once").isEqualTo(left);
+    changed.configured(List.of());
     assertThat(changed.saved(Optional.empty()).configured()).isEmpty();
   }
 
@@ -103,7 +106,7 @@ class ClusterFilesTest {
   @Test
   void aChangedUserInTheConfigurationChangesTheClusterButTheFirstStartOnlyAddsUsers() {
     assertThat(users("ann >a").configured()).containsExactly(changed("ann >a", true));
-    with("ann >a").configured();
+    with("ann >a").configured(List.of());
     assertThat(users("ann >a").configured()).isEmpty();
     assertThat(users("ann >b", "bob on").configured()).containsExactly(changed("ann >b", false),
         changed("bob on", false));

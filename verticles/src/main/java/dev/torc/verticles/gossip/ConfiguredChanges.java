@@ -32,10 +32,10 @@ final class ConfiguredChanges {
   /** The request of a client, which waits until {@code endMillis} at most. */
   private record Held(TopologyRequest request, Consumer<TopologyRequest.Result> result, long endMillis) {}
 
-  /** @param whenMade saves that nothing is left. Otherwise the next start would make the changes again */
-  ConfiguredChanges(List<OperatorChange> changes, Runnable whenMade) {
+  /** @param whenMade saves which changes are left. Otherwise the next start would make the others again */
+  ConfiguredChanges(List<OperatorChange> changes, Consumer<List<OperatorChange>> whenMade) {
     this.left = new ArrayList<>(changes);
-    this.whenMade = new RetriedSave(whenMade);
+    this.whenMade = new RetriedSave(() -> whenMade.accept(List.copyOf(left)));
   }
 
   /**
@@ -118,7 +118,7 @@ final class ConfiguredChanges {
 
   private void end(OperatorChange change) {
     nextMillis = 0;
-    if (left.remove(change) && left.isEmpty()) {
+    if (left.remove(change)) {
       whenMade.attempt();
     }
   }

@@ -5,6 +5,7 @@ import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.topology.OperatorChange;
 import java.util.List;
 
 /**
@@ -21,8 +22,12 @@ public interface Keeping {
 
   void votes(AcceptorState votes);
 
-  /** The changes that follow from this node's configuration are made. The next start compares with these settings. */
-  void configured();
+  /**
+   * Changes that follow from this node's configuration are made. The next start compares with these settings.
+   *
+   * @param left the changes that the next start must still ask for
+   */
+  void configured(List<OperatorChange> left);
 
   /** The stores compare steps with this ring from now on. Called before any event loop follows the ring. */
   void onRing(Ring ring);

@@ -74,7 +74,7 @@ public final class Topologies {
       List<OperatorChange> configured) {
     /** Who may use the node before it has heard from others. */
     public UserTable users() {
-      return new ConfiguredChanges(configured, () -> {}).on(topology.map(it -> it.users().table())
+      return new ConfiguredChanges(configured, left -> {}).on(topology.map(it -> it.users().table())
           .orElse(UserTable.OPEN));
     }
   }

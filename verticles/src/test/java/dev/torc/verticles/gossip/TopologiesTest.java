@@ -175,7 +175,7 @@ class TopologiesTest {
   void anAppliedConfigurationIsStoredWhenTheDiskWorksAgain() {
     var node = memberOf(1);
     node.request(CHANGE, results::add);
-    var changes = new ConfiguredChanges(List.of(new OperatorChange.Limit(1_000)), disk::write);
+    var changes = new ConfiguredChanges(List.of(new OperatorChange.Limit(1_000)), left -> disk.write());
     disk.isFailing = true;
 
     assertOneLaterWrite(() -> changes.onTick(disk.topology, id -> true,
@@ -185,7 +185,7 @@ class TopologiesTest {
   @Test
   void aRefusedConfigurationIsAskedForUntilAllMembersAreUp() {
     var topology = TopologyExamples.cluster(3, 3);
-    var changes = new ConfiguredChanges(List.of(new OperatorChange.Weigh(SELF, 2)), disk::write);
+    var changes = new ConfiguredChanges(List.of(new OperatorChange.Weigh(SELF, 2)), left -> disk.write());
     var refused = new TopologyRequest.Result.Refused("too few", true);
     var now = SystemClock.now();
 
@@ -193,6 +193,17 @@ class TopologiesTest {
     assertThat(disk.writes).isZero();
     changes.onTick(topology, id -> true, (request, result) -> result.accept(refused), now.plus(60_000));
     assertThat(disk.writes).isEqualTo(1);
+  }
+
+  @Test
+  void aConfiguredChangeIsStoredAsMadeAlthoughALaterOneWaits() {
+    OperatorChange later = new OperatorChange.Relocate(SELF, "other", "dc");
+    var stored = new ArrayList<OperatorChange>();
+    var changes = new ConfiguredChanges(List.of(new OperatorChange.Weigh(SELF, 2), later), stored::addAll);
+
+    changes.onTick(TopologyExamples.cluster(3, 3), SELF::equals,
+        (request, result) -> result.accept(new TopologyRequest.Result.Made(Optional.empty())), SystemClock.now());
+    assertThat(stored).containsExactly(later);
   }
 
   @Test
@@ -268,7 +279,7 @@ class TopologiesTest {
     }
 
     @Override
-    public void configured() {}
+    public void configured(List<OperatorChange> left) {}
 
     @Override
     public void onRing(Ring ring) {}
