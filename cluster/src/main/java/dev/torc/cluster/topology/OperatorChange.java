@@ -71,7 +71,13 @@ public sealed interface OperatorChange extends TopologyChange {
   record Stand(NodeId id, Standing standing) implements OperatorChange {
     @Override
     public Optional<Topology> on(Topology present) {
-      return replaced(present, id, member -> member.standing() == standing ? member : member.as(standing));
+      return replaced(present, id, member -> member.standing() == standing ? member : changed(member));
+    }
+
+    /** A cancel must keep the member. So a newcomer does not go back to the entry from before its join. */
+    private TopologyMember changed(TopologyMember member) {
+      boolean isJoining = member.isIn() && member.before().filter(it -> it.standing() == Standing.OUT).isPresent();
+      return (isJoining ? member.settled() : member).as(standing);
     }
   }
 

@@ -132,6 +132,14 @@ class OperatorChangeTest {
   }
 
   @Test
+  void aNewNodeWhoseLeaveOrRemovalIsCancelledStays() {
+    for (var standing : List.of(Standing.OUT, Standing.DEAD)) {
+      var back = cancelled(after(THREE, JOIN_4, new OperatorChange.Stand(node(4), standing)), 4);
+      assertThat(member(back, 4).standing()).as("%s", standing).isEqualTo(Standing.IN);
+    }
+  }
+
+  @Test
   void aChangeThatIsCompleteIsNotCancelled() {
     var joined = settled(after(THREE, JOIN_4));
     assertThat(OperatorChange.Restore.cancelling(member(joined, 4)).on(joined)).isEmpty();
