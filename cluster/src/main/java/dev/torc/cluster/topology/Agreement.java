@@ -51,7 +51,6 @@ import java.util.random.RandomGenerator;
 public final class Agreement {
   private static final long INVITE_MILLIS = 500;
   private static final long VOTE_MILLIS = 1_000;
-  private static final long QUESTION_MILLIS = 500;
   private static final long LONGEST_PAUSE_MILLIS = 500;
   private static final long LEFT_OVER_MILLIS = 3_000;
 
@@ -306,7 +305,7 @@ public final class Agreement {
         effects.add(new Ended(wishes.remove().id(), true));
       } else if (next.get().epoch() == topology.epoch()) {
         round = new Round(topology, topology, List.of());
-        askForPromises(QUESTION_MILLIS, now, effects);
+        askForPromises(now, effects);
       } else {
         round = new Round(topology, next.get(), nextCouncil(next.get()));
         ask(new Invite(nextId++), INVITE_MILLIS, now, effects);
@@ -388,13 +387,13 @@ public final class Agreement {
       seats.add(round.answers.get(node) instanceof Seated seated ? new Seat(node, seated.seat()) : presentSeat(node));
     }
     round.value = round.value.withCouncil(seats);
-    askForPromises(VOTE_MILLIS, now, effects);
+    askForPromises(now, effects);
   }
 
-  private void askForPromises(long millis, Moment now, List<TopologyEffect> effects) {
+  private void askForPromises(Moment now, List<TopologyEffect> effects) {
     round.ballot = newBallot(now);
     round.phase = Phase.PREPARING;
-    ask(new Prepare(nextId++, round.base.epoch() + 1, round.ballot), millis, now, effects);
+    ask(new Prepare(nextId++, round.base.epoch() + 1, round.ballot), VOTE_MILLIS, now, effects);
   }
 
   private Ballot newBallot(Moment now) {
