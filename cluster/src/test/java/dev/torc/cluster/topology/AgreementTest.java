@@ -61,7 +61,7 @@ class AgreementTest {
 
   /** If a seed no longer shows its mutant, the message names one that does. */
   @ParameterizedTest
-  @CsvSource({"FORGETS_VOTES, 65", "FORGETS_EPOCH, 1", "HIDES_ACCEPTED, 92", "VOTES_AHEAD, 543", "ANY_MAJORITY, 141"})
+  @CsvSource({"FORGETS_VOTES, 65", "FORGETS_EPOCH, 11", "HIDES_ACCEPTED, 89", "VOTES_AHEAD, 713", "ANY_MAJORITY, 105"})
   void theSimulationFindsABrokenRule(Mutant mutant, long known) {
     LongPredicate shows = seed -> new AgreementSimulation(seed, mutant).run().filter(it -> it.startsWith("two"))
         .isPresent();
