@@ -50,8 +50,6 @@ final class FunctionCommands {
   private static final RespValue BUSY = ErrorCode.BUSY.error("too many scripts are waiting");
   /** The only edit that may drop libraries which this node cannot load. */
   private static final UnaryOperator<FunctionLibraries> FLUSH = known -> FunctionLibraries.NONE;
-  private static final RespValue UNREADABLE = ErrorCode.ERR
-      .error("this node cannot load the stored libraries, so it changes none; see its log, or use another node");
 
   private final Functions functions;
   private final ScriptThreads threads;
@@ -97,9 +95,9 @@ final class FunctionCommands {
       }
       case FunctionCommand.Flush flush -> change(FLUSH, caller, reply);
       case FunctionCommand.Restore restore -> change(known -> restored(restore, known, isBroadcast), caller, reply);
-      case FunctionCommand.Libraries asked -> read(reply, known -> listed(known.libraries(), asked));
-      case FunctionCommand.Dump dump -> read(reply, known -> RespValue.bulk(dump(known.libraries())));
-      case FunctionCommand.Stats stats -> read(reply, known -> stats(known.libraries()));
+      case FunctionCommand.Libraries asked -> read(reply, known -> known.report(all -> listed(all, asked)));
+      case FunctionCommand.Dump dump -> read(reply, known -> RespValue.bulk(known.dump()));
+      case FunctionCommand.Stats stats -> read(reply, known -> known.report(FunctionCommands::stats));
       case FunctionCommand.Kill kill -> throw new IllegalArgumentException("the interpreter answers it");
     }
   }
@@ -184,7 +182,7 @@ final class FunctionCommands {
         return again;
       }
       if (!before.isCurrent() && !edit.equals(FLUSH)) {
-        return () -> reply.accept(UNREADABLE);
+        return () -> reply.accept(Functions.UNREADABLE);
       }
       try {
         var after = dump(edit.apply(before.libraries()));

@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
@@ -21,6 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /** The libraries of functions that this node knows. Any thread may use it. */
 public final class Functions {
+  static final RespValue UNREADABLE = ErrorCode.ERR
+      .error("this node cannot load the stored libraries; see its log, or use another node");
   private static final Logger LOG = LoggerFactory.getLogger(Functions.class);
   private static final long MOST_LOADING_NANOS = 5_000_000_000L;
 
@@ -35,7 +38,17 @@ public final class Functions {
    * @param stored the same libraries in the form of FUNCTION DUMP, as the cluster keeps them; empty if it has none
    * @param isCurrent false if this node cannot load the stored libraries, and keeps earlier ones
    */
-  record Known(Bytes stored, FunctionLibraries libraries, boolean isCurrent) {}
+  record Known(Bytes stored, FunctionLibraries libraries, boolean isCurrent) {
+    /** A dump needs no compiled code, so an export is complete at each node. */
+    Bytes dump() {
+      return stored.size() == 0 ? DumpPayload.ofLibraries(List.of()) : stored;
+    }
+
+    /** A reply about all stored libraries, or an error. */
+    RespValue report(Function<FunctionLibraries, RespValue> reply) {
+      return isCurrent ? reply.apply(libraries) : UNREADABLE;
+    }
+  }
 
   /** The code of a library calls no commands. */
   private record Loading(BooleanSupplier isLate) implements ScriptHost {

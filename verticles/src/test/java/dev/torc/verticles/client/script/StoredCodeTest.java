@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.code.CodeLimit;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,5 +52,25 @@ class StoredCodeTest {
     assertThatThrownBy(() -> scripts.add(Bytes.of(code), CodeLimit.NEW)).hasMessageContaining("than 1048576 bytes");
     assertThatThrownBy(() -> functions.load(library, CodeLimit.NEW)).hasMessageContaining("than 1048576 bytes");
     assertThat(scripts.add(Bytes.of(code), CodeLimit.NONE).script().codeBytes()).isGreaterThan(1L << 20);
+  }
+
+  @Test
+  void aNodeThatCannotLoadTheStoredLibrariesReportsNoOthers() {
+    var functions = new Functions(1 << 20);
+    assertThat(functions.known().dump()).isEqualTo(DumpPayload.ofLibraries(List.of()));
+    var stored = DumpPayload.ofLibraries(List.of(tooLarge("a")));
+
+    functions.learn(stored, functions.nextRead(), 10 << 20);
+
+    assertThat(functions.known().dump()).isEqualTo(stored);
+    assertThat(functions.known().report(all -> RespValue.OK)).isEqualTo(Functions.UNREADABLE);
+  }
+
+  private static Bytes library(String name, String code) {
+    return Bytes.of("#!lua name=" + name + "\n" + code + " redis.register_function('" + name + "', function() end)");
+  }
+
+  private static Bytes tooLarge(String name) {
+    return library(name, "local s = 'x' for i = 1, 22 do s = s .. s end");
   }
 }
