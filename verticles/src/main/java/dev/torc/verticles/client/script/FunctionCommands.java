@@ -111,7 +111,7 @@ final class FunctionCommands {
     functions.known().libraries().find(call.function()).ifPresentOrElse(found -> check(call, found, next, failed),
         () -> refresh(failed, record -> functions.known().libraries().find(call.function()).ifPresentOrElse(
             found -> check(call, found, next, failed),
-            () -> failed.accept(RespValue.error(Errors.FUNCTION_NOT_FOUND)))));
+            () -> failed.accept(functions.known().report(all -> RespValue.error(Errors.FUNCTION_NOT_FOUND))))));
   }
 
   private static void check(FunctionCommand.Call call, FunctionLibraries.Found found,

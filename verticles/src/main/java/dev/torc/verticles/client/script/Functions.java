@@ -36,7 +36,7 @@ public final class Functions {
 
   /**
    * @param stored the same libraries in the form of FUNCTION DUMP, as the cluster keeps them; empty if it has none
-   * @param isCurrent false if this node cannot load the stored libraries, and keeps earlier ones
+   * @param isCurrent false if this node lacks stored libraries, because it cannot load them
    */
   record Known(Bytes stored, FunctionLibraries libraries, boolean isCurrent) {
     /** A dump needs no compiled code, so an export is complete at each node. */
@@ -103,7 +103,7 @@ public final class Functions {
   }
 
   private FunctionLibrary compile(Bytes text, CodeLimit limit) {
-    // Stored code has ended at its first load. After a timeout, this node would keep its earlier libraries.
+    // Stored code has ended at its first load. After a timeout, this node would lack the library.
     boolean isNew = !limit.equals(CodeLimit.NONE);
     long startNanos = nanos.getAsLong();
     return FunctionLibrary.load(text, limit,
@@ -144,12 +144,20 @@ public final class Functions {
     int limitBytes = Math.max(maxBytes, stored.size());
     try {
       var texts = stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, limitBytes);
-      var libraries = FunctionLibraries.stored(texts.stream().map(text -> load(text, CodeLimit.NONE)).toList());
-      take(new Known(stored, libraries, true), read);
+      var libraries = FunctionLibraries.stored(texts.stream().flatMap(text -> loadStored(text).stream()).toList());
+      take(new Known(stored, libraries, libraries.all().size() == texts.size()), read);
     } catch (ScriptException | IllegalArgumentException ofAnotherRelease) {
-      LOG.warn("this release cannot read the libraries of functions, and keeps those that it has: {}",
-          ofAnotherRelease.getMessage());
-      take(new Known(stored, known.libraries, false), read);
+      LOG.warn("this release cannot read the libraries of functions: {}", ofAnotherRelease.getMessage());
+      take(new Known(stored, FunctionLibraries.NONE, false), read);
+    }
+  }
+
+  private Optional<FunctionLibrary> loadStored(Bytes text) {
+    try {
+      return Optional.of(load(text, CodeLimit.NONE));
+    } catch (ScriptException failed) {
+      LOG.warn("this node cannot load a stored library, and refuses its functions: {}", failed.getMessage());
+      return Optional.empty();
     }
   }
 }

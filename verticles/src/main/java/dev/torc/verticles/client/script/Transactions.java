@@ -184,7 +184,7 @@ final class Transactions {
           onlyReads &= found.call().isReadOnly();
           next.run();
         }, error -> {
-          if (by.requestId().isPresent() || ScriptReads.isTemporary(error)) {
+          if (by.requestId().isPresent() || ScriptReads.isTemporary(error) || error.equals(Functions.UNREADABLE)) {
             // Another attempt may find the code. With an id, all attempts would also share one reply.
             place.answer(error);
             return;

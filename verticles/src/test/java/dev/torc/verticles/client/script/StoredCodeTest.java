@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.script.FunctionLibrary;
 import dev.torc.script.code.CodeLimit;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,6 +65,18 @@ class StoredCodeTest {
 
     assertThat(functions.known().dump()).isEqualTo(stored);
     assertThat(functions.known().report(all -> RespValue.OK)).isEqualTo(Functions.UNREADABLE);
+  }
+
+  @Test
+  void aLibraryThatCannotBeLoadedHoldsUpNoOtherChange() {
+    var functions = new Functions(1 << 20);
+    var before = List.of(library("replaced", ""), library("deleted", ""), library("kept", ""));
+    var after = List.of(tooLarge("replaced"), library("kept", ""), library("added", ""));
+
+    functions.learn(DumpPayload.ofLibraries(before), functions.nextRead(), 10 << 20);
+    functions.learn(DumpPayload.ofLibraries(after), functions.nextRead(), 10 << 20);
+
+    assertThat(functions.known().libraries().all()).extracting(FunctionLibrary::name).containsExactly("kept", "added");
   }
 
   private static Bytes library(String name, String code) {
