@@ -89,6 +89,8 @@ final class ProgramRun {
   private int database;
   private int step;
   private boolean isTooLarge;
+  /** Whether a command of the present step was refused at a limit. A script may catch that error. */
+  private boolean hasReachedLimit;
   private Optional<Rest> rest = Optional.empty();
 
   ProgramRun(Setting setting, Program program, long timeMicros, long seed, long startNanos) {
@@ -203,10 +205,8 @@ final class ProgramRun {
     if (CommandInterpreter.executes(command)) {
       var executed = interpreter.execute(BlockingCommand.inTransaction(command), keyspace, input(isInScript));
       refuseIfRepeated(executed.isTooLarge());
-      if (executed.isTooLarge()) {
-        if (!isInScript) {
-          refuseIfTransaction(executed.reply());
-        }
+      hasReachedLimit |= executed.isTooLarge() || isTooLong(command, executed.reply());
+      if (executed.isTooLarge() && isInScript) {
         onLimit(interpreter.limits().error());
       }
       checkWrites();
@@ -226,6 +226,16 @@ final class ProgramRun {
       case ServerCommand.Info info -> setting.host.info(info.sections());
       default -> RespValue.error(Errors.SCRIPT_NOT_ALLOWED);
     };
+  }
+
+  private static boolean isTooLong(Command command, RespValue answer) {
+    return answer instanceof RespValue.Error(var text)
+        && (command instanceof Command.Refused ? Errors.isKeyTooLong(text) : Errors.isValueTooLong(text));
+  }
+
+  /** A script has passed more than {@code client.max-bulk} to a command. */
+  void onLongArgument() {
+    hasReachedLimit = true;
   }
 
   private CommandInput input(boolean isInScript) {
@@ -266,7 +276,12 @@ final class ProgramRun {
       if (setting.host.nanos() - scriptsEndNanos > MICROS * setting.limits.commandsMillis()) {
         throw new Stopped(OVERDUE);
       }
-      answer(run(steps.get(step)));
+      hasReachedLimit = false;
+      var ofStep = run(steps.get(step));
+      if (hasReachedLimit) {
+        refuseIfTransaction(ofStep);
+      }
+      answer(ofStep);
     }
   }
 

@@ -71,6 +71,7 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
     int maxBytes = setting.limits().command().maxValueBytes();
     for (int i = 1; i < words.size(); i++) {
       if (words.get(i).size() > maxBytes) {
+        run.onLongArgument();
         return "ERR an argument has more than " + maxBytes + " bytes (client.max-bulk)";
       }
     }

@@ -262,12 +262,23 @@ class ProgramRunnerTest {
   void aTransactionAppliesNothingIfOneStepReachesALimit() {
     node.ask("SETRANGE v 999999 x");
 
-    for (var step : List.<Program.Step>of(words("MGET" + " v".repeat(20)), node.script("return ('x'):rep(1e9)"))) {
+    for (var step : List.<Program.Step>of(words("MGET" + " v".repeat(20)), node.script("return ('x'):rep(1e9)"),
+        words("SETRANGE w 11000000 x"), words("SETBIT w 99000000 1"),
+        node.script("return redis.call('mget'" + ", 'v'".repeat(20) + ")"),
+        node.script("redis.call('set', 'w', ('x'):rep(11e6))"), node.script("redis.call('incr', ('k'):rep(2e3))"))) {
       assertThat(node.ask(multi(words("INCR n"), step, words("DEL v")))).startsWith("-ERR ")
           .endsWith("nothing was written");
       assertThat(node.ask("EXISTS n")).isEqualTo(":0");
       assertThat(node.ask("EXISTS v")).isEqualTo(":1");
     }
+  }
+
+  @Test
+  void aLimitThatAScriptCatchesFailsNoTransaction() {
+    var catching = node.script("redis.pcall('setbit', 'w', 99000000, 1) return 7");
+
+    assertThat(node.ask(multi(catching, words("SETBIT w x 1"), words("INCR n")))).startsWith("*3 :7 -ERR bit");
+    assertThat(node.ask("EXISTS n")).isEqualTo(":1");
   }
 
   @Test

@@ -306,6 +306,15 @@ public final class Errors {
     return "ERR key of " + sizeBytes + " bytes is longer than the " + maxBytes + " allowed";
   }
 
+  public static boolean isKeyTooLong(String error) {
+    return error.startsWith("ERR key of ");
+  }
+
+  /** The parser also has the error about bits, for a malformed offset. So this holds only for a parsed command. */
+  public static boolean isValueTooLong(String error) {
+    return error.equals(STRING_TOO_LONG) || error.equals(BIT_OFFSET) || error.equals(LCS_MEMORY);
+  }
+
   private static String cut(Bytes word) {
     var out = new ByteArrayOutputStream();
     writeCut(word, CUT_BYTES, out);
