@@ -185,11 +185,14 @@ public final class TopologyCommands {
     };
   }
 
-  /** By id or by name. A replacement may have the name of the replaced member. The name then means the replacement. */
+  /**
+   * By id or by name. After an interrupted join, a member may have no entry in gossip, and so only an id. A replacement
+   * may have the name of the replaced member. The name then means the replacement.
+   */
   static Optional<NodeId> find(String node, List<Member> members, Topology topology) {
     Comparator<Member> stayingFirst = Comparator
         .comparing(member -> topology.member(member.id()).map(TopologyMember::standing).orElse(Standing.DEAD));
-    return members.stream().filter(member -> member.id().toString().equals(node)).findFirst()
-        .or(() -> members.stream().filter(member -> member.name().equals(node)).min(stayingFirst)).map(Member::id);
+    return topology.members().stream().map(TopologyMember::id).filter(id -> id.toString().equals(node)).findFirst()
+        .or(() -> members.stream().filter(member -> member.name().equals(node)).min(stayingFirst).map(Member::id));
   }
 }

@@ -71,6 +71,12 @@ class TopologyCommandsTest extends SharedNode {
   }
 
   @Test
+  void aMemberWithoutAnEntryInGossipIsFoundByItsId() {
+    var id = new NodeId(2);
+    assertThat(TopologyCommands.find(id.toString(), List.of(), TopologyExamples.cluster(2, 2))).contains(id);
+  }
+
+  @Test
   void anUnknownNodeIsRefusedWithTheNamesOfAll() {
     assertThat(client.ask("KV.TOPOLOGY LEAVE n9")).isEqualTo("-ERR no node has the name 'n9'; the nodes are n1");
   }
