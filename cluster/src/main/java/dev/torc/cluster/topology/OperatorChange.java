@@ -71,7 +71,12 @@ public sealed interface OperatorChange extends TopologyChange {
   record Stand(NodeId id, Standing standing) implements OperatorChange {
     @Override
     public Optional<Topology> on(Topology present) {
-      return replaced(present, id, member -> member.standing() == standing ? member : changed(member));
+      return replaced(present, id, member -> holdsFor(member) ? member : changed(member));
+    }
+
+    /** A dead member loses its slots already. As a leaving one, it would block their moves. */
+    private boolean holdsFor(TopologyMember member) {
+      return member.standing() == standing || member.isDead() && standing == Standing.OUT;
     }
 
     /** A cancel must keep the member. So a newcomer does not go back to the entry from before its join. */

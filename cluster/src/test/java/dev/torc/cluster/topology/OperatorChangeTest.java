@@ -76,6 +76,13 @@ class OperatorChangeTest {
   }
 
   @Test
+  void aDeadMemberThatIsAskedToLeaveStaysDead() {
+    for (var change : List.of(new OperatorChange.Stand(node(1), Standing.DEAD), replace(1, 4))) {
+      assertThat(LEAVE_1.on(after(THREE, change))).as("%s", change).isEmpty();
+    }
+  }
+
+  @Test
   void ofTwoChangesAtOnceBothHoldInEitherOrder() {
     var weigh = new OperatorChange.Weigh(node(2), 3);
     for (var topology : List.of(after(THREE, LEAVE_1, JOIN_4, weigh), after(THREE, weigh, JOIN_4, LEAVE_1))) {

@@ -60,7 +60,8 @@ final class RequestLaws {
       var wanted = topology.terms().copies();
       return switch (request.change()) {
         case OperatorChange.Join it -> topology.hasMember(it.place().id());
-        case OperatorChange.Stand it -> topology.member(it.id()).stream().allMatch(m -> m.standing() == it.standing());
+        case OperatorChange.Stand it -> topology.member(it.id()).stream()
+            .allMatch(m -> m.standing() == it.standing() || m.isDead() && it.standing() == TopologyMember.Standing.OUT);
         case OperatorChange.Weigh it -> has(topology, it.id(), m -> m.place().weight() == it.weight());
         case OperatorChange.Cancel it -> has(topology, it.id(), m -> !m.isChanging() || m.isReturning());
         case OperatorChange.Relocate it -> has(topology, it.id(),
