@@ -243,7 +243,7 @@ final class LoopVerticle extends VerticleBase {
   /** A new node asks this one to take it in. */
   private void onJoin(JoinRequest request, BooleanSupplier isWaiting, Consumer<JoinRequest.Answer> answer) {
     var newcomer = request.newcomer();
-    var names = NewcomerName.of(request, node.view().ringMembers());
+    var names = NewcomerName.of(request, node.view().ringMembers(), node.view().ring().topology());
     var refusal = newcomer.format() < node.view().format()
         ? Optional
             .of("the cluster has format " + node.view().format() + ", and this node has an older release, of format "

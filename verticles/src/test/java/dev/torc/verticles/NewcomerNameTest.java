@@ -5,8 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyExamples;
 import dev.torc.cluster.wire.gossip.JoinRequest;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The names of n1, n2, and of a node that joins them. */
@@ -20,7 +24,7 @@ class NewcomerNameTest {
   }
 
   private static NewcomerName joining(Member newcomer, String replaced, Member... members) {
-    return NewcomerName.of(new JoinRequest("torc", newcomer, replaced, false), List.of(members));
+    return NewcomerName.of(new JoinRequest("torc", newcomer, replaced, false), List.of(members), Optional.empty());
   }
 
   @Test
@@ -28,6 +32,17 @@ class NewcomerNameTest {
     var joining = joining(member(3, "n2"), "n2", FIRST, SECOND);
     assertThat(joining.refusal()).isEmpty();
     assertThat(joining.replaced()).containsExactly(SECOND);
+  }
+
+  @Test
+  void aReplacementWithTheOldNameCanBeReplaced() {
+    var members = List.of(member(1, "n2"), SECOND);
+    for (int dead = 0; dead < members.size(); dead++) {
+      var topology = new OperatorChange.Stand(members.get(dead).id(), Standing.DEAD).on(TopologyExamples.cluster(2, 2));
+      var joining = NewcomerName.of(new JoinRequest("torc", member(3, "n2"), "n2", false), members, topology);
+      assertThat(joining.refusal()).isEmpty();
+      assertThat(joining.replaced().getFirst()).isEqualTo(members.get(1 - dead));
+    }
   }
 
   @Test
