@@ -20,7 +20,7 @@ public final class TopologyCommand extends ChangeCommand {
 
   /** Takes a change back. */
   @Command(name = "cancel", mixinStandardHelpOptions = true, sortOptions = false,
-      description = "Takes back the last change of a node. Slots that have moved return.")
+      description = "Takes back the unfinished changes of a node. Slots that have moved return.")
   static final class Cancel extends ChangeCommand {
     @Parameters(paramLabel = "NODE", description = "The name of the node.")
     private String node;

@@ -27,6 +27,13 @@ class TransactionTest extends SharedNode {
   }
 
   @Test
+  void aKeyThatIsTooLongFailsItsTransaction() {
+    assertThat(client.askAll("SET a 1", "MULTI", "COPY a " + "k".repeat(1_025), "DEL a", "EXEC").getLast())
+        .startsWith("-EXECABORT");
+    assertThat(client.ask("EXISTS a")).isEqualTo(":1");
+  }
+
+  @Test
   void messagesOfATransactionLeaveOnlyIfItIsApplied() {
     try (var listener = node.connect()) {
       listener.ask("SUBSCRIBE told");

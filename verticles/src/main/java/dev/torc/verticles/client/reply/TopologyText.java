@@ -34,7 +34,7 @@ public final class TopologyText {
     topology.members().stream()
         .filter(member -> view.balance().slotsLeft() > 0 || !member.isIn())
         .filter(member -> !member.isDead() && !view.isAlive(member.id()))
-        .forEach(member -> text.append(down(view.name(member.id()), member)).append('\n'));
+        .forEach(member -> text.append(down(uniqueName(member, view), member)).append('\n'));
     council.ifPresent(trouble -> text.append("advice: ").append(trouble).append('\n'));
     view.advice().forEach(advice -> text.append("advice: ").append(advice.text()).append('\n'));
     int left = view.balance().slotsLeft();
@@ -62,6 +62,12 @@ public final class TopologyText {
         ? String.format(Locale.ROOT, ": %.1f GB", all / 1e9)
         : String.format(Locale.ROOT, ": %.1f GB, about %d min at full pace", all / 1e9,
             most / bytesPerSecond / 60 + 1);
+  }
+
+  /** The id if a replacement has the same name, because a command would take the name for that one. */
+  private static String uniqueName(TopologyMember member, ClusterView view) {
+    var name = view.name(member.id());
+    return view.ringMembers().stream().filter(it -> it.name().equals(name)).count() > 1 ? member.id().toString() : name;
   }
 
   private static String down(String name, TopologyMember member) {

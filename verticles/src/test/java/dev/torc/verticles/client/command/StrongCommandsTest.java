@@ -161,13 +161,6 @@ class StrongCommandsTest extends SharedNode {
   }
 
   @Test
-  void aKeyThatIsTooLongFailsItsTransaction() {
-    assertThat(client.askAll("SET a 1", "MULTI", "COPY a " + "k".repeat(1_025), "DEL a", "EXEC").getLast())
-        .startsWith("-EXECABORT");
-    assertThat(client.ask("EXISTS a")).isEqualTo(":1");
-  }
-
-  @Test
   void expiriesAreSetUnderTheirRulesAndTakenAway() {
     assertThat(client.askAll("EXPIRE a 10", "SET a 1", "EXPIRE a 100", "EXPIRE a 50 GT", "EXPIRE a 50 NX",
         "PEXPIRE a 200000 GT", "TTL a", "PERSIST a", "PERSIST a", "EXPIRE a 10 XX", "TTL a",
