@@ -20,7 +20,6 @@ import dev.torc.commands.program.Program;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.BlockingCommand;
-import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
@@ -104,7 +103,7 @@ public final class KeyCommands {
     var chosen = requests.requirements().mayExceedMajority(by.levels()) && Paths.isBlind(command, call.words())
         ? by.levels().blind()
         : by.levels();
-    boolean usesAnyKey = command instanceof CollectionCommand.Sort sort && sort.sorting().hasReferences();
+    boolean usesAnyKey = ProgramSteps.usesAnyKey(command);
     var work = new ProgramWork(new Program.Words(call.words()), keys, Collections.emptyMap(), command.onlyReads(),
         usesAnyKey, requests.orderedLevels(chosen, keys, command.onlyReads(), usesAnyKey));
     if (BlockingCommand.waits(command)) {

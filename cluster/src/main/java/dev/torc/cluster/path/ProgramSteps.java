@@ -2,9 +2,11 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.commands.CommandInterpreter;
+import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.ServerCommand;
@@ -16,6 +18,12 @@ public final class ProgramSteps {
 
   public static boolean isCall(Command command) {
     return command instanceof ScriptCommand.Eval || command instanceof FunctionCommand.Call;
+  }
+
+  /** Whether the command may read or write keys that it does not name. */
+  public static boolean usesAnyKey(Command command) {
+    return isCall(command) || command instanceof KeyspaceCommand.Flush
+        || (command instanceof CollectionCommand.Sort sort && sort.sorting().hasReferences());
   }
 
   public static boolean isStep(Command command) {

@@ -7,6 +7,7 @@ import dev.torc.verticles.RespClient;
 import dev.torc.verticles.SharedNode;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -110,6 +111,16 @@ class TrackingTest extends SharedNode {
     assertThat(client.read()).isEqualTo(">['invalidate', null]");
     assertThat(client.askAll("GET a", "RESET", "CLIENT GETREDIR")).containsExactly("null", "+RESET", ":-1");
     assertThat(client.ask("INFO stats")).contains("tracking_total_keys:0");
+  }
+
+  @Test
+  void aLargeFlushInATransactionInvalidatesEverything() {
+    other.ask("MSET " + String.join(" ", IntStream.range(0, 2_500).mapToObj(i -> "f" + i + " 1").toList()));
+    client.askAll("CLIENT TRACKING ON", "GET f1");
+
+    assertThat(other.askAll("MULTI", "FLUSHDB", "SET version 2", "EXEC")).endsWith("[+OK, +OK]");
+
+    assertThat(client.read()).isEqualTo(">['invalidate', null]");
   }
 
   @Test

@@ -31,6 +31,10 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
     return new ProgramWork(program, keys, texts, onlyReads, usesAnyKey, levels, true);
   }
 
+  public ProgramWork onAnyKey() {
+    return new ProgramWork(program, keys, texts, onlyReads, true, levels, staysHere);
+  }
+
   /** Another program of the same command. */
   public ProgramWork with(Program.Work other) {
     return new ProgramWork(other, keys, texts, onlyReads, usesAnyKey, levels, staysHere);

@@ -228,9 +228,10 @@ final class Transactions {
         declared.add(key);
         watched.add(new Program.Watched(new KeyName(key.database(), key.bytes()), fingerprint));
       });
+      var work = keys.work(new Program.Transaction(watched, steps), declared, texts, onlyReads, by);
+      boolean usesAnyKey = commands.stream().anyMatch(ProgramSteps::usesAnyKey);
       keys.refusalOfSlots(declared).ifPresentOrElse(error -> place.answer(RespValue.error(error)),
-          () -> place.send(keys.work(new Program.Transaction(watched, steps), declared, texts, onlyReads, by),
-              this::onResult, place::fail));
+          () -> place.send(usesAnyKey ? work.onAnyKey() : work, this::onResult, place::fail));
     }
 
     private void onResult(ProgramResult result) {
