@@ -21,6 +21,7 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.EventClasses;
+import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
@@ -205,7 +206,7 @@ final class ProgramRun {
     if (CommandInterpreter.executes(command)) {
       var executed = interpreter.execute(BlockingCommand.inTransaction(command), keyspace, input(isInScript));
       refuseIfRepeated(executed.isTooLarge());
-      hasReachedLimit |= executed.isTooLarge() || isTooLong(command, executed.reply());
+      hasReachedLimit |= executed.isTooLarge() || isAtLimit(command, executed.reply());
       if (executed.isTooLarge() && isInScript) {
         onLimit(interpreter.limits().error());
       }
@@ -228,9 +229,9 @@ final class ProgramRun {
     };
   }
 
-  private static boolean isTooLong(Command command, RespValue answer) {
-    return answer instanceof RespValue.Error(var text)
-        && (command instanceof Command.Refused ? Errors.isKeyTooLong(text) : Errors.isValueTooLong(text));
+  private static boolean isAtLimit(Command command, RespValue answer) {
+    return answer instanceof RespValue.Error(var text) && (answer.equals(GlobMatcher.error())
+        || (command instanceof Command.Refused ? Errors.isNameTooLong(text) : Errors.isValueTooLong(text)));
   }
 
   /** A script has passed more than {@code client.max-bulk} to a command. */

@@ -93,6 +93,24 @@ class TransactionTest extends SharedNode {
   }
 
   @Test
+  void aLimitOfCodeChannelsOrPatternsFailsItsTransaction() {
+    var code = ("do local a" + ",a".repeat(199) + " end ").repeat(1_900);
+    client.ask("SADD limited " + "a".repeat(1_000));
+
+    for (var step : List.of(List.of("EVAL", code, "0"), List.of("PUBLISH", "c".repeat(65_537), "m"),
+        List.of("EVAL", "redis.call('publish', ('c'):rep(65537), 'm')", "0"),
+        List.of("SSCAN", "limited", "0", "MATCH", "*[" + "b".repeat(50_000) + "]"))) {
+      client.ask("MULTI");
+      client.sendRaw("*" + step.size() + "\r\n");
+      step.forEach(word -> client.sendRaw("$" + word.length() + "\r\n" + word + "\r\n"));
+      client.read();
+
+      assertThat(client.askAll("DEL limited", "EXEC").getLast()).startsWith("-");
+      assertThat(client.ask("EXISTS limited")).isEqualTo(":1");
+    }
+  }
+
+  @Test
   void anErrorWhileQueueingDiscardsTheTransaction() {
     var replies = client.askAll("MULTI", "SET q 1", "NOPE", "SET q", "MULTI", "WATCH q", "EXEC", "GET q", "EXEC",
         "DISCARD", "MULTI", "EXEC");

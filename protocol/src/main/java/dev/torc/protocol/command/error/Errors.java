@@ -306,8 +306,12 @@ public final class Errors {
     return "ERR key of " + sizeBytes + " bytes is longer than the " + maxBytes + " allowed";
   }
 
-  public static boolean isKeyTooLong(String error) {
-    return error.startsWith("ERR key of ");
+  public static String channelTooLong(int sizeBytes, int maxBytes) {
+    return "ERR the channel has " + sizeBytes + " bytes; allowed: " + maxBytes;
+  }
+
+  public static boolean isNameTooLong(String error) {
+    return error.startsWith("ERR key of ") || error.startsWith("ERR the channel has ");
   }
 
   /** The parser also has the error about bits, for a malformed offset. So this holds only for a parsed command. */

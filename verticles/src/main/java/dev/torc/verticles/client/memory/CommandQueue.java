@@ -58,7 +58,7 @@ public final class CommandQueue {
    * What runs now in place of the command.
    *
    * @param isValid whether the client may send the command with so many words. If not, the transaction cannot run. Any
-   *   other error is the reply of this command in that of EXEC, except for a key that is too long
+   *   other error is the reply of this command in that of EXEC, except for a key or channel that is too long
    */
   public Command next(List<Bytes> words, Command command, boolean isValid) {
     return switch (command) {
@@ -97,8 +97,8 @@ public final class CommandQueue {
   }
 
   private Command add(List<Bytes> words, Command command, boolean isValid) {
-    // Redis has no limit for keys, so the other commands may depend on this one.
-    if (!isValid || (command instanceof Command.Refused refused && Errors.isKeyTooLong(refused.error()))) {
+    // Redis has no limit for names, so the other commands may depend on this one.
+    if (!isValid || (command instanceof Command.Refused refused && Errors.isNameTooLong(refused.error()))) {
       return abort(command);
     }
     long size = 0;

@@ -33,7 +33,7 @@ public final class PubSubParsing {
 
   private static Bytes channel(Bytes name) {
     if (name.size() > MOST_CHANNEL_BYTES) {
-      throw new RefusedException("ERR the channel has " + name.size() + " bytes; allowed: " + MOST_CHANNEL_BYTES);
+      throw new RefusedException(Errors.channelTooLong(name.size(), MOST_CHANNEL_BYTES));
     }
     return name;
   }
