@@ -641,6 +641,11 @@ public final class Gossiper {
     return policies.layers();
   }
 
+  /** Whether the last digest of policies from a peer is recent, and was equal to that of this node. */
+  public boolean hasConfirmedPolicies(Moment now) {
+    return policies.isConfirmed(now);
+  }
+
   /** All known members by id, with this node and those that left. */
   public List<Member> members() {
     return List.copyOf(table.members());

@@ -39,6 +39,7 @@ import java.util.random.RandomGenerator;
  */
 final class PolicyGossip {
   private static final int ROUND_PAGES = 3;
+  private static final int CONFIRMED_ROUNDS = 3;
   private static final Comparator<PolicyEntry> LATEST_FIRST = Comparator.comparingLong(PolicyEntry::hlc).reversed();
 
   private final GossipConfig config;
@@ -47,6 +48,7 @@ final class PolicyGossip {
   private final HybridClock clock;
   private PolicyLayers layers;
   private PolicyLayers announced;
+  private long confirmedUntilMillis = Long.MIN_VALUE;
 
   PolicyGossip(GossipConfig config, NodeId self, PolicyLayers layers, RandomGenerator random) {
     this.config = config;
@@ -74,6 +76,10 @@ final class PolicyGossip {
     return layers.changed().digest();
   }
 
+  boolean isConfirmed(Moment now) {
+    return now.steadyMillis() < confirmedUntilMillis;
+  }
+
   /** Makes the change of a client of this node. Returns false if there is no room for another prefix. */
   boolean change(Bytes prefix, Optional<Policy> policy, Moment now) {
     if (!layers.changed().hasRoomFor(prefix)) {
@@ -90,7 +96,7 @@ final class PolicyGossip {
   /** Returns the pages to answer with. */
   List<Policies> onGossip(GossipMessage message, Moment now) {
     return switch (message) {
-      case Timed timed -> timed.policies() == digest() ? List.of() : pages(true);
+      case Timed timed -> onDigest(timed.policies(), now);
       case Policies policies -> {
         onEntries(policies.entries(), now);
         yield policies.wantsAnswer() && policies.digest() != digest() ? pages(false) : List.of();
@@ -102,6 +108,12 @@ final class PolicyGossip {
       case Pong pong -> List.of();
       case State state -> List.of();
     };
+  }
+
+  private List<Policies> onDigest(long ofPeer, Moment now) {
+    boolean isSame = ofPeer == digest();
+    confirmedUntilMillis = isSame ? now.steadyMillis() + CONFIRMED_ROUNDS * config.intervalMillis() : Long.MIN_VALUE;
+    return isSame ? List.of() : pages(true);
   }
 
   /** Takes entries of another node. */

@@ -138,7 +138,15 @@ public final class Topologies {
 
   /** A step may wait for the council while a member dies and is declared dead. That member has not returned. */
   private boolean isOutdated(Progress seen, Topology present) {
-    return present.members().stream().anyMatch(it -> it.isDead() && seen.isUp(it.id()) && !gossiper.alive(it.id()));
+    return !hasLatestCounts(seen, present)
+        || present.members().stream().anyMatch(it -> it.isDead() && seen.isUp(it.id()) && !gossiper.alive(it.id()));
+  }
+
+  /** This node may have missed a policy. A step without its N would give keys to owners that have not copied them. */
+  private boolean hasLatestCounts(Progress seen, Topology present) {
+    boolean isAlone = present.council().size() == 1
+        && present.members().stream().filter(it -> gossiper.alive(it.id())).count() == 1;
+    return seen.counts().equals(counts()) && (isAlone || gossiper.hasConfirmedPolicies(SystemClock.now()));
   }
 
   private void begin(Moment now) {

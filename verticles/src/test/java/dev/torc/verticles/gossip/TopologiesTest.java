@@ -3,9 +3,12 @@ package dev.torc.verticles.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.membership.Contact;
 import dev.torc.cluster.membership.GossipConfig;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.membership.detection.DetectionConfig;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
@@ -42,6 +45,7 @@ class TopologiesTest {
   private final FailingDisk disk = new FailingDisk();
   private final List<TopologyMessage> sent = new ArrayList<>();
   private final List<TopologyRequest.Result> results = new ArrayList<>();
+  private Gossiper gossiper;
   private SharedView shared;
   private ViewBuilder views;
 
@@ -215,6 +219,30 @@ class TopologiesTest {
     assertThat(disk.topology.member(SECOND).map(TopologyMember::standing)).contains(Standing.DEAD);
   }
 
+  @Test
+  void aMemberProposesMovesOnlyAfterAPeerHasConfirmedItsPolicies() {
+    var node = memberOf(3);
+    node.onMessage(SECOND,
+        new TopologyMessage.Chosen(new OperatorChange.Weigh(THIRD, 2).on(disk.topology).orElseThrow()));
+    node.onProgress(TopologyExamples.SMOOTH);
+    hearPolicies(PolicyTable.EMPTY.digest() + 1);
+    node.onProgress(TopologyExamples.SMOOTH);
+    assertThat(sent).isEmpty();
+
+    hearPolicies(PolicyTable.EMPTY.digest());
+    node.onProgress(TopologyExamples.SMOOTH);
+    assertThat(sent).isNotEmpty();
+  }
+
+  private void hearPolicies(long digest) {
+    var now = SystemClock.now();
+    var peer = Member.founding(SECOND, "n2", 1, "127.0.0.1", 7_002, 17_002, "zone", "dc", 1)
+        .withStanding(MemberState.NORMAL, 1, 1);
+    var beat = new GossipMessage.Beat("c", now.wallMillis(), digest, disk.topology.epoch(), peer.digest(), List.of(),
+        List.of(peer), List.of());
+    gossiper.onGossip(beat, new Contact(peer.host(), peer.peerPort(), Format.CURRENT), now);
+  }
+
   private void assertOneLaterWrite(Runnable tick) {
     int before = disk.writes;
     tick.run();
@@ -233,7 +261,7 @@ class TopologiesTest {
     var first = TopologyExamples.cluster(members, 3);
     var self = Member.founding(SELF, "n1", 1, "127.0.0.1", 7_001, 17_001, "zone", "dc", 1)
         .withStanding(MemberState.NORMAL, 1, 0);
-    var gossiper = new Gossiper(self, List.of(), List.of(), PolicyLayers.EMPTY,
+    gossiper = new Gossiper(self, List.of(), List.of(), PolicyLayers.EMPTY,
         new GossipConfig("c", 1_000, 3, 1_400, DetectionConfig.DEFAULT, members, 3, 5_000), new SplittableRandom(1));
     gossiper.onTick(now);
     shared = new SharedView(new ClusterView(self, List.of(self), Ring.empty(), List.of(SELF), true,
