@@ -48,7 +48,7 @@ public final class ReplicaCountGuard {
   /** @param then gets the refusal, if there is one */
   public void check(Consumer<Optional<RespValue>> then) {
     boolean isSame = before.resolve(prefix).replicas().equals(after.resolve(prefix).replicas())
-        || (replicas(before, prefix) == replicas(after, prefix) && requests.ring().isAtRest());
+        || (replicas(before, prefix) == replicas(after, prefix) && requests.ring().keepsOwnersWithOwnCount());
     if (isSame) {
       then.accept(Optional.empty());
     } else {

@@ -266,6 +266,14 @@ public final class Ring {
   }
 
   /**
+   * Whether a policy with the ring's N gives no key other owners. If a data centre has too few nodes, such a policy
+   * adds nodes of other ones. At rest, all slots have equally many owners. This takes milliseconds.
+   */
+  public boolean keepsOwnersWithOwnCount() {
+    return isAtRest() && preferenceList(0, replicas).equals(preferenceList(0));
+  }
+
+  /**
    * The nodes that hold any slot together with the node. The node itself is among them if it holds any.
    *
    * @param replicas N of the keys; 0 is the ring's

@@ -8,6 +8,7 @@ import static dev.torc.cluster.topology.TopologyExamples.settled;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;
@@ -197,6 +198,13 @@ class OperatorChangeTest {
   @Test
   void aNodeThatIsToReplaceOneThatHasGoneJoinsLikeAnyOther() {
     assertThat(member(after(THREE, replace(9, 4)), 4).place()).isEqualTo(place(4));
+  }
+
+  @Test
+  void aPolicyWithTheClustersCountAddsOwnersIfADataCentreHasTooFewNodes() {
+    var lacking = settled(after(cluster(3, 1), new OperatorChange.Replicate("west", 2, false)));
+    assertThat(Ring.of(lacking, Ring.empty()).keepsOwnersWithOwnCount()).isFalse();
+    assertThat(Ring.of(cluster(2, 3), Ring.empty()).keepsOwnersWithOwnCount()).isTrue();
   }
 
   private static void assertApart(Topology topology) {
