@@ -61,6 +61,11 @@ public interface ProgramHost {
   /** The reply to PUBSUB or PUBLISH in a script. It takes a round trip to all nodes, and sends no message. */
   RespValue listeners(PubSubCommand command);
 
+  /** The same, or empty if the script must wait for that reply aside. */
+  default Optional<RespValue> listenersIfQuick(PubSubCommand command) {
+    return Optional.of(listeners(command));
+  }
+
   /** For {@code redis.log}. */
   void log(int level, Bytes message);
 

@@ -44,9 +44,15 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
       run.publish(publish);
     }
     if (command instanceof PubSubCommand counting) {
-      return usesReply ? setting.host().listeners(counting) : RespValue.ZERO;
+      return usesReply ? listeners(counting) : RespValue.ZERO;
     }
     return run.run(command, true);
+  }
+
+  private RespValue listeners(PubSubCommand command) {
+    var quick = setting.host().listenersIfQuick(command);
+    setting.keyspace().checkpoint(quick.isEmpty());
+    return quick.orElseGet(() -> setting.host().listeners(command));
   }
 
   /** Null if the script may run the command. */

@@ -29,6 +29,7 @@ import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -65,6 +66,7 @@ public final class NodeInterpreter implements Interpreter {
   private final Semaphore largeCommand = new Semaphore(1, true);
   private final AtomicLong nextLogNanos = new AtomicLong(SystemClock.nanos());
   private final AtomicLong kills = new AtomicLong();
+  private final ListenerCounts counts = new ListenerCounts();
 
   public NodeInterpreter(NodeState node, Scripts scripts) {
     var heap = node.config().memory().heap();
@@ -257,7 +259,16 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public RespValue listeners(PubSubCommand command) {
-      return node.clients().census().reply(command, Optional.of(node.shared())).join();
+      return count(command).join();
+    }
+
+    @Override
+    public Optional<RespValue> listenersIfQuick(PubSubCommand command) {
+      return isAside ? Optional.empty() : counts.ifQuick(() -> count(command));
+    }
+
+    private CompletableFuture<RespValue> count(PubSubCommand command) {
+      return node.clients().census().reply(command, Optional.of(node.shared()));
     }
 
     @Override
