@@ -45,7 +45,7 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
   }
 
   boolean mayChange(List<Key> others) {
-    return !onlyReads && (callsScripts() || !Collections.disjoint(new LinkedHashSet<>(others), keys));
+    return !onlyReads && (usesAnyKey || !Collections.disjoint(new LinkedHashSet<>(others), keys));
   }
 
   /** Adds the SHA-1 of each text, and returns the size of the texts that were absent. */

@@ -2,14 +2,20 @@ package dev.torc.cluster.path.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.time.Moment;
+import dev.torc.commands.program.Program;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class LineTest {
@@ -17,6 +23,16 @@ class LineTest {
       boolean isOutputFull) implements Caller {
     @Override
     public void afterOutput(Action action) {}
+  }
+
+  @Test
+  void aWriteOfAnyKeyMayChangeWhatAnEarlierCommandReads() {
+    var work = new ProgramWork(new Program.Transaction(List.of(), List.of()), List.of(Key.of(0, Bytes.of("named"))),
+        Map.of(), false, false, ChosenLevels.MAJORITY);
+    var read = List.of(Key.of(0, Bytes.of("other")));
+
+    assertThat(work.mayChange(read)).isFalse();
+    assertThat(work.onAnyKey().mayChange(read)).isTrue();
   }
 
   @Test
