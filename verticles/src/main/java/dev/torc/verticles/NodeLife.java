@@ -4,6 +4,7 @@ import dev.torc.cluster.membership.start.Start;
 import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.command.NodeState;
@@ -154,6 +155,7 @@ public final class NodeLife {
       case StartEffect.SendClaim it -> inquiry.send(it.to(), it.claim());
       case StartEffect.KeepOrigin it -> files.keep(it.origin());
       case StartEffect.KeepClaim it -> files.keep(it.claim());
+      case StartEffect.KeepPolicies it -> keep(it.policies());
       case StartEffect.RestoreIdentity it -> files.restoreIdentity(it.self());
       case StartEffect.TakeOver it -> files.takeOver(it.former(), it.state());
       case StartEffect.InstallRestored install -> restore.install(inquiry.key());
@@ -187,6 +189,10 @@ public final class NodeLife {
       case StartEffect.Join join -> throw new IllegalArgumentException("it waits for other nodes");
     }
     return List.of();
+  }
+
+  private void keep(PolicyTable policies) {
+    state().ifPresentOrElse(it -> it.shared().enforce(policies.entries(), () -> {}), () -> files.keep(policies));
   }
 
   /** A node opens its ports for clients before the start has ended. */

@@ -17,6 +17,7 @@ import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
+import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.OpenFiles;
 import dev.torc.engine.files.NodeIdentity;
@@ -182,12 +183,14 @@ public final class TorcNode {
       NodeClock clock) {
     var host = EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken)
         .withNanos(SystemClock::nanos);
+    boolean isMember = open.role() == Role.MEMBER || open.role() == Role.IN_DOUBT;
+    var heard = isMember ? new StartFiles(config.data()).policies() : PolicyTable.EMPTY;
     var engine = RocksEngine.open(NodeSettings.engine(config),
-        host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME)).whole())));
+        host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME), heard).whole())));
     engine.doubt(open.role() == Role.IN_DOUBT);
     try {
       key.keepIn(config.data());
-      return open(config, registry, open, key, engine);
+      return open(config, registry, open, key, engine, keepPolicies(config, engine, heard));
     } catch (RuntimeException failed) {
       engine.close();
       throw failed;
@@ -195,7 +198,7 @@ public final class TorcNode {
   }
 
   private static Opened open(NodeConfig config, PrometheusMeterRegistry registry, StartEffect.Open open, ClusterKey key,
-      RocksEngine engine) {
+      RocksEngine engine, PolicyLayers policies) {
     var random = new SecureRandom();
     var start = new StartFiles(config.data());
     var identity = open.id().map(id -> new NodeIdentity(id, 1)).orElseGet(() -> start.next(open.role()));
@@ -209,7 +212,6 @@ public final class TorcNode {
       });
     }
     var persisted = engine.load(MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
-    var policies = policies(config, engine.load(PoliciesFile.NAME));
     var gossiper = new Gossiper(self, NodeSettings.seeds(config), persisted, policies, NodeSettings.gossip(config),
         random);
     if (open.role().isHeld()) {
@@ -230,9 +232,23 @@ public final class TorcNode {
     return new Opened(state, gossiper, files, saved, !persisted.isEmpty(), !gossiper.formed(), keeping);
   }
 
-  private static PolicyLayers policies(NodeConfig config, Optional<byte[]> saved) {
+  /** Moves the policies of other members into the database. If that refuses writes, their file stays. */
+  private static PolicyLayers keepPolicies(NodeConfig config, RocksEngine engine, PolicyTable heard) {
+    var policies = policies(config, engine.load(PoliciesFile.NAME), heard);
+    try {
+      if (!heard.entries().isEmpty()) {
+        RocksEngine.outlastStall(() -> engine.save(PoliciesFile.NAME, PoliciesFile.encode(policies.changed())));
+      }
+      new StartFiles(config.data()).deletePolicies();
+    } catch (EngineException refused) {
+      LOG.warn("the database has not stored the policies of the other members: {}", refused.getMessage());
+    }
+    return policies;
+  }
+
+  private static PolicyLayers policies(NodeConfig config, Optional<byte[]> saved, PolicyTable heard) {
     return new PolicyLayers(PolicyTable.configured(config.cluster().policies()),
-        saved.map(PoliciesFile::decode).orElse(PolicyTable.EMPTY));
+        saved.map(PoliciesFile::decode).orElse(PolicyTable.EMPTY).merge(heard));
   }
 
   private Future<?> deploy(Opened opened, DatagramSocket socket, PrometheusMeterRegistry registry) {

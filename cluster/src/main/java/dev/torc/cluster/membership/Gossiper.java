@@ -669,7 +669,8 @@ public final class Gossiper {
 
   /** The answer to a node that fetches the whole state. */
   public State state() {
-    return new State(config.cluster(), members(), detector.suspicions(), topology);
+    return new State(config.cluster(), members(), detector.suspicions(), topology, Optional.empty(),
+        policies().changed().entries());
   }
 
   /** Whether there is a ring and this node is in it. */

@@ -128,9 +128,15 @@ public sealed interface GossipMessage {
    *
    * @param topology empty until the first one is agreed on
    * @param disks from format 5 on
+   * @param policies those that were set at run time; from format 5 on
    */
   record State(String cluster, List<Member> entries, List<Suspicion> suspicions,
-      Optional<Topology> topology, Optional<DiskReport> disks) implements GossipMessage {
+      Optional<Topology> topology, Optional<DiskReport> disks, List<PolicyEntry> policies) implements GossipMessage {
+    public State(String cluster, List<Member> entries, List<Suspicion> suspicions, Optional<Topology> topology,
+        Optional<DiskReport> disks) {
+      this(cluster, entries, suspicions, topology, disks, List.of());
+    }
+
     public State(String cluster, List<Member> entries, List<Suspicion> suspicions, Optional<Topology> topology) {
       this(cluster, entries, suspicions, topology, Optional.empty());
     }
@@ -140,6 +146,7 @@ public sealed interface GossipMessage {
     }
 
     public State {
+      policies = List.copyOf(policies);
       entries = List.copyOf(entries);
       suspicions = List.copyOf(suspicions);
     }

@@ -172,6 +172,11 @@ public final class PolicyTable {
     return entries;
   }
 
+  /** The entries that were set at run time. A configured policy has no time, and holds only at its node. */
+  public List<PolicyEntry> changes() {
+    return entries.stream().filter(entry -> entry.hlc() > 0).toList();
+  }
+
   /** Sorted by prefix, only entries whose policy sets something. */
   public List<PolicyEntry> said() {
     return entries.stream().filter(entry -> entry.policy().isPresent() && !entry.policy().get().isEmpty()).toList();

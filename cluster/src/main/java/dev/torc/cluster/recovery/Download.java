@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.Predicate;
 
 /**
  * Merges all that one source holds in some parts of a slot range into this node's store. Each place is always in
@@ -147,7 +148,7 @@ final class Download {
       } else if (permit.admits(page) && !catchUp.isDropped()) {
         hasReceived = true;
         busySinceMillis = OptionalLong.empty();
-        if (take(page)) {
+        if (take(page, context)) {
           store(context);
           return;
         }
@@ -171,11 +172,11 @@ final class Download {
     }
 
     /** False if the page is malformed. */
-    private boolean take(SlotAnswer.Records page) {
+    private boolean take(SlotAnswer.Records page, TaskContext context) {
       cutAfter = page.cutAfter();
       var covered = cutAfter.isPresent() ? parts : parts.before(page.next());
       try {
-        fills = fills(page, covered);
+        fills = fills(page, key -> covered.contains(ScanPoint.of(key)) && catchUp.keeps(key, source, context));
       } catch (MalformedException | IllegalArgumentException broken) {
         return false;
       }
@@ -232,12 +233,12 @@ final class Download {
     return answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.BUSY;
   }
 
-  private static List<SlotStep.Fill> fills(SlotAnswer.Records page, ScanRanges wanted) {
+  private static List<SlotStep.Fill> fills(SlotAnswer.Records page, Predicate<Key> isWanted) {
     var fills = new ArrayList<SlotStep.Fill>();
     var merges = new ArrayList<StoreStep.Merge>();
     long bytes = 0;
     for (var kept : page.records()) {
-      if (!wanted.contains(ScanPoint.of(kept.key()))) {
+      if (!isWanted.test(kept.key())) {
         continue;
       }
       if (!merges.isEmpty() && (bytes >= FILL_BYTES || !belongsTo(merges, kept.key()))) {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.recovery;
 
 import dev.torc.cluster.disk.Disk;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -151,6 +152,18 @@ final class RangeCatchUp {
         : counts.test(node) && !lacksRows.test(node) && !lostSynced.contains(node);
     return sources.areEnough(counts, isCatchingUp.or(lacksRows))
         && (isProofWaived || sources.proofs().stream().allMatch(proof -> proof.isGivenBy(hasKept)));
+  }
+
+  /**
+   * Whether a copied record is stored. A page has the keys of each N, so this node or the source may be no replica of
+   * one. In the first epoch nothing releases such a copy, and it outlives the tombstone of its key.
+   */
+  boolean keeps(Key key, NodeId source, TaskContext context) {
+    if (epoch > Topology.FIRST_EPOCH || trees.inUse().size() == 1) {
+      return true;
+    }
+    var replicas = context.ring().preferenceList(key.slot(), trees.replicasOf(key));
+    return replicas.contains(context.self()) && replicas.contains(source);
   }
 
   boolean hasLostSynced() {

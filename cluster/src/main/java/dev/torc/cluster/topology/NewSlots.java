@@ -34,6 +34,8 @@ public final class NewSlots implements BackgroundTask {
   /** The slot at which the present look continues. */
   private int cursor;
   private int format;
+  /** The Ns by which the slots were chosen; empty if no slot moves. */
+  private List<Integer> chosenBy = List.of();
   private int unanswered;
   private long nextLookMillis;
 
@@ -47,9 +49,11 @@ public final class NewSlots implements BackgroundTask {
   public void onRing(TaskContext context) {
     format = context.format();
     coming.clear();
+    chosenBy = List.of();
     cursor = 0;
     context.ring().topology().ifPresent(topology -> {
       var factors = counts.get();
+      chosenBy = topology.moving().next(0) < Slot.COUNT ? factors : List.of();
       for (int from = topology.moving().next(0), end; from < Slot.COUNT; from = topology.moving().next(end)) {
         end = topology.endOfRun(from);
         if (Move.mustBeReady(topology, from, factors, format).contains(context.self())) {
@@ -63,7 +67,7 @@ public final class NewSlots implements BackgroundTask {
 
   @Override
   public void onTick(TaskContext context) {
-    if (format != context.format()) {
+    if (format != context.format() || (!chosenBy.isEmpty() && !chosenBy.equals(counts.get()))) {
       onRing(context);
       return;
     }

@@ -129,6 +129,11 @@ class RepairBytesTest {
     }
 
     @Override
+    public int replicasOf(Key key) {
+      return 0;
+    }
+
+    @Override
     public long partition() {
       return 0;
     }

@@ -64,9 +64,19 @@ class CopiedRecordsTest extends CopyRig {
 
   @Test
   void keysWithDifferentNumbersOfReplicasTravelOnceToo() {
-    load(1, twoCounts());
+    load(1, twoCounts(5));
     finish();
     assertThat(sent).isEqualTo(RECORDS);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void beforeTheFirstMoveAKeyIsCopiedOnlyBetweenItsReplicas(int n) {
+    var counts = twoCounts(n);
+    load(1, counts);
+    expected.keySet().removeIf(it -> counts.of(it.bytes()) == 1
+        || !context.ring().preferenceList(it.slot(), counts.of(it.bytes())).contains(SELF));
+    finish();
   }
 
   @Test
@@ -84,7 +94,7 @@ class CopiedRecordsTest extends CopyRig {
   @Test
   void underRefusalsLossesRestartsAndWritesTheReceiverGetsAllThatAnySourceHolds() {
     for (int seed = 1; seed <= 40; seed++) {
-      load(seed, seed % 3 == 0 ? twoCounts() : ReplicaCounts.UNIFORM);
+      load(seed, seed % 3 == 0 ? twoCounts(5) : ReplicaCounts.UNIFORM);
       own().trees().setRead(random.nextBoolean());
       hasFormat4 = seed % 4 == 0;
       for (int i = 0; i < 20; i++) {
@@ -103,9 +113,9 @@ class CopiedRecordsTest extends CopyRig {
     }
   }
 
-  private static ReplicaCounts twoCounts() {
-    var five = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.of(5), Optional.empty());
-    return ReplicaCounts.of(PolicyTable.EMPTY.with(Bytes.of("k1"), Optional.of(five)));
+  private static ReplicaCounts twoCounts(int n) {
+    var policy = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.of(n), Optional.empty());
+    return ReplicaCounts.of(PolicyTable.EMPTY.with(Bytes.of("k1"), Optional.of(policy)));
   }
 
   private void load(long seed, ReplicaCounts counts) {

@@ -88,6 +88,11 @@ public final class MemoryTrees implements Trees {
   }
 
   @Override
+  public int replicasOf(Key key) {
+    return counts.of(key.bytes());
+  }
+
+  @Override
   public long partition() {
     return counts.digest();
   }

@@ -146,6 +146,11 @@ class GivenSlotsTest {
     }
 
     @Override
+    public int replicasOf(Key key) {
+      return 0;
+    }
+
+    @Override
     public long partition() {
       return 0;
     }

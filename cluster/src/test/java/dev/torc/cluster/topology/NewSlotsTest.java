@@ -24,7 +24,8 @@ class NewSlotsTest implements SlotStates {
       new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow());
 
   private final TreeMap<Integer, Long> gained = new TreeMap<>();
-  private final NewSlots task = new NewSlots(this, () -> List.of(0));
+  private List<Integer> counts = List.of(0);
+  private final NewSlots task = new NewSlots(this, () -> counts);
 
   @Override
   public Wholeness wholeness(int slot) {
@@ -107,6 +108,16 @@ class NewSlotsTest implements SlotStates {
     context.format = Format.CURRENT;
     task.onTick(context);
     assertThat(gains(context)).isNotEmpty().noneMatch(SlotStep.Gain::isNew);
+  }
+
+  @Test
+  void aNodeThatLearnsOfAnotherNDuringAMoveGetsReadyForIt() {
+    var leaving = moved(new OperatorChange.Stand(node(1), Standing.OUT).on(cluster(4, 3)).orElseThrow());
+    var context = on(2, leaving);
+    assertThat(gains(context)).hasSizeLessThan(leaving.slotsMoving());
+    counts = List.of(0, 4);
+    task.onTick(context);
+    assertThat(gains(context)).hasSize(leaving.slotsMoving());
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.torc.engine.slot;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.ReplicaCounts;
@@ -45,6 +46,11 @@ public final class HashForest implements Trees {
 
   public ReplicaCounts counts() {
     return counts;
+  }
+
+  @Override
+  public int replicasOf(Key key) {
+    return counts.of(key.bytes());
   }
 
   @Override

@@ -288,7 +288,7 @@ public final class PeerLinks implements Peers {
     return view == null
         ? new State(hello.cluster(), List.of(), List.of())
         : new State(hello.cluster(), view.members(), view.health().suspicions(), view.ring().topology(),
-            Optional.of(new DiskReport(hello.node(), disks.get())));
+            Optional.of(new DiskReport(hello.node(), disks.get())), view.policies().changes());
   }
 
   /** Whether the peer is connected and up. */

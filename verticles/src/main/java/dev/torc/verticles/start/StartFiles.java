@@ -5,8 +5,10 @@ import dev.torc.cluster.membership.start.Directory.Origin;
 import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineException;
@@ -29,6 +31,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +46,8 @@ public record StartFiles(Path directory) {
   private static final Logger LOG = LoggerFactory.getLogger(StartFiles.class);
   private static final String ORIGIN = "torc.origin";
   private static final String CLAIM = "torc.claim";
+  /** Holds the policies of other members until the database has them. */
+  private static final String POLICIES = "torc.policies";
   /** Holds the identity of a founder that waits. The other founders may know it, so it outlasts a restart. */
   private static final String FOUNDER = "torc.founder";
   private static final Pattern ORIGIN_LINE = Pattern.compile("(founded|joined) (\\d{1,18})\n");
@@ -82,9 +87,13 @@ public record StartFiles(Path directory) {
   }
 
   private Optional<MemberClaim> claim() {
-    var file = directory.resolve(CLAIM);
+    return read(CLAIM, MemberClaim::decode);
+  }
+
+  private <T> Optional<T> read(String name, Function<byte[], T> decode) {
+    var file = directory.resolve(name);
     try {
-      return SyncedFile.exists(file) ? Optional.of(MemberClaim.decode(Files.readAllBytes(file))) : Optional.empty();
+      return SyncedFile.exists(file) ? Optional.of(decode.apply(Files.readAllBytes(file))) : Optional.empty();
     } catch (IOException | MalformedException damaged) {
       throw new EngineException(file + " cannot be read: " + damaged.getMessage() + ". Delete it", damaged);
     }
@@ -98,6 +107,18 @@ public record StartFiles(Path directory) {
   public void keep(MemberClaim claim) {
     write(CLAIM, claim.encode());
     LOG.error("{} claims the name and address of this node. This node has stopped serving", claim.claimant());
+  }
+
+  public void keep(PolicyTable policies) {
+    write(POLICIES, PolicyCodec.encode(policies().merge(policies)));
+  }
+
+  public PolicyTable policies() {
+    return read(POLICIES, PolicyCodec::decode).orElse(PolicyTable.EMPTY);
+  }
+
+  public void deletePolicies() {
+    change(() -> Files.deleteIfExists(directory.resolve(POLICIES)));
   }
 
   /** The identity for the next run. It is on the disk, unless the node only waits. */

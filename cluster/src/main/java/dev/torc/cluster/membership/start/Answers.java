@@ -6,6 +6,7 @@ import dev.torc.cluster.membership.Founding;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import java.util.Comparator;
@@ -73,6 +74,11 @@ public record Answers(List<Answer> all) {
 
   Optional<Topology> topology() {
     return latest().flatMap(answer -> answer.state.topology());
+  }
+
+  /** The latest policy of each prefix. A single member may have missed one. */
+  PolicyTable policies() {
+    return PolicyTable.of(all.stream().flatMap(answer -> answer.state.policies().stream()).toList());
   }
 
   Stream<Member> entries() {

@@ -10,6 +10,7 @@ import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
  * <li>Founders cannot wait for members that may not exist. So members claim each peer that they do not hear, and a
  * founder of a younger cluster gives way.
  * <li>Of two processes with one identity, the one that never left stays.
+ * <li>A node gets the policies before it acts as a member, because they say which slots it holds.
  * </ol>
  *
  * <p>
@@ -86,6 +88,8 @@ public final class Start {
   private int quietRounds;
   /** Whether the cluster has taken this identity in before. The node may have run since, on another disk. */
   private boolean joinsAgain;
+  /** Of all members that answered before the request to join. */
+  private PolicyTable policiesAtJoin = PolicyTable.EMPTY;
   private String reported = "";
   private long nextRoundMillis = Long.MIN_VALUE;
   private long rounds;
@@ -230,6 +234,7 @@ public final class Start {
           + " seeds. Stop the nodes of the wrong one");
     } else if (latest.isPresent()) {
       var able = members.where(answer -> answer.epoch() == latest.get().epoch()).all();
+      policiesAtJoin = members.policies();
       enter(able.get(random.nextInt(able.size())), now);
     } else {
       begin(now);
@@ -281,12 +286,13 @@ public final class Start {
       close();
       effects.add(new StartEffect.Read());
     } else {
-      takeOver(former, cluster.latest().orElseThrow().state(), now);
+      takeOver(former, cluster.latest().orElseThrow().state(), cluster.policies(), now);
     }
   }
 
-  private void takeOver(Member former, State state, Moment now) {
+  private void takeOver(Member former, State state, PolicyTable policies, Moment now) {
     close();
+    keep(policies);
     keepOrigin(false, now);
     effects.add(new StartEffect.TakeOver(former, state));
     open(new StartEffect.Open(Role.MEMBER));
@@ -308,14 +314,16 @@ public final class Start {
   public List<StartEffect> onJoinAnswer(NodeId self, Optional<JoinRequest.Answer> answer, Moment now) {
     var state = answer.flatMap(JoinRequest.Answer::state);
     var entry = state.stream().flatMap(it -> it.entries().stream()).filter(it -> it.id().equals(self)).findFirst();
+    var policies = policiesAtJoin.merge(state.map(State::policies).orElse(List.of()));
     if (answer.isPresent() && answer.get().refusal().isPresent() && !answer.get().equals(JoinRequest.Answer.LATER)) {
       fail("the cluster does not take this node in: " + answer.get().refusal().get());
     } else if (entry.isEmpty()) {
       hold("no member can take it in yet");
     } else if (joinsAgain) {
-      takeOver(entry.get(), state.orElseThrow(), now);
+      takeOver(entry.get(), state.orElseThrow(), policies, now);
     } else {
       close();
+      keep(policies);
       open(new StartEffect.Open(Role.MEMBER, state.orElseThrow().topology(), state.get().entries()));
     }
     return taken();
@@ -431,7 +439,10 @@ public final class Start {
     }
     if (verdict.isOutdated()) {
       close();
+      keep(peers.policies());
       effects.add(new StartEffect.Supersede(verdict));
+    } else {
+      keep(peers.policies());
     }
     laterLife = OptionalLong.empty();
     if (role.isEmpty()) {
@@ -567,6 +578,12 @@ public final class Start {
       role = Optional.empty();
       isSettled = false;
       effects.add(new StartEffect.Close());
+    }
+  }
+
+  private void keep(PolicyTable policies) {
+    if (!policies.entries().isEmpty()) {
+      effects.add(new StartEffect.KeepPolicies(policies));
     }
   }
 

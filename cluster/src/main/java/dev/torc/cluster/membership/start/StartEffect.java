@@ -4,6 +4,7 @@ import dev.torc.cluster.copies.DiskVerdict;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.gossip.MemberClaim;
@@ -39,6 +40,9 @@ public sealed interface StartEffect {
   record KeepOrigin(Directory.Origin origin) implements StartEffect {}
 
   record KeepClaim(MemberClaim claim) implements StartEffect {}
+
+  /** Merge these into the policies of the running node. If none runs, keep them for the next member that does. */
+  record KeepPolicies(PolicyTable policies) implements StartEffect {}
 
   /** Write the identity of this entry, and keep the database. */
   record RestoreIdentity(Member self) implements StartEffect {}

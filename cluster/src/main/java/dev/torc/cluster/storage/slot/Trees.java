@@ -1,5 +1,6 @@
 package dev.torc.cluster.storage.slot;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotSet;
 import java.util.List;
 
@@ -28,6 +29,9 @@ public interface Trees {
 
   /** Every N that has a tree, ascending; 0 is the ring's. */
   List<Integer> inUse();
+
+  /** N of the tree that has this key. */
+  int replicasOf(Key key);
 
   /**
    * How many times other nodes reported that this node missed hints

@@ -18,6 +18,7 @@ import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.Suspicion;
+import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
@@ -130,7 +131,7 @@ public final class GossipCodec {
   private static ByteWriter write(ByteWriter out, State state) {
     suspicions(entries(out.text(state.cluster()), state.entries()), state.suspicions());
     out.optional(state.topology(), TopologyCodec::write);
-    return out.format() >= 5 ? out.optional(state.disks(), DiskCodec::write) : out;
+    return out.format() >= 5 ? policies(out.optional(state.disks(), DiskCodec::write), state.policies()) : out;
   }
 
   private static ByteWriter write(ByteWriter out, Ack ack) {
@@ -140,7 +141,15 @@ public final class GossipCodec {
 
   private static ByteWriter write(ByteWriter out, Policies policies) {
     out.text(policies.cluster()).i64(policies.digest()).bool(policies.wantsAnswer());
-    return out.all(policies.entries(), (entry, to) -> PolicyCodec.write(to, entry));
+    return policies(out, policies.entries());
+  }
+
+  private static ByteWriter policies(ByteWriter out, List<PolicyEntry> entries) {
+    return out.all(entries, (entry, to) -> PolicyCodec.write(to, entry));
+  }
+
+  private static List<PolicyEntry> policies(ByteReader in) {
+    return in.all(PolicyCodec.MIN_ENTRY_BYTES, PolicyCodec::read);
   }
 
   /** @throws MalformedException if {@link #encode} has not written these bytes */
@@ -176,9 +185,9 @@ public final class GossipCodec {
       case PING -> new Ping(cluster, id(in), id(in), in.bool());
       case PONG -> new Pong(cluster, id(in), digest(in), in.bool());
       case STATE -> new State(cluster, members(in), suspicions(in), in.optional(TopologyCodec::read),
-          in.format() >= 5 ? in.optional(DiskCodec::readReport) : Optional.empty());
-      case POLICIES -> new Policies(cluster, in.i64(), in.bool(),
-          in.all(PolicyCodec.MIN_ENTRY_BYTES, PolicyCodec::read));
+          in.format() >= 5 ? in.optional(DiskCodec::readReport) : Optional.empty(),
+          in.format() >= 5 ? policies(in) : List.of());
+      case POLICIES -> new Policies(cluster, in.i64(), in.bool(), policies(in));
       default -> throw new MalformedException("gossip of kind " + kind);
     };
   }

@@ -12,6 +12,7 @@ import dev.torc.cluster.membership.start.Directory.Origin;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -19,6 +20,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.cluster.wire.gossip.MemberClaim.Named;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,6 +137,7 @@ class StartTest {
           done.add(open.role() + open.id().map(id -> " as " + waiting.backup()).orElse(""));
         }
         case StartEffect.TakeOver it -> done.add("TakeOver " + it.former().generation());
+        case StartEffect.KeepPolicies it -> done.add(it.policies().entries().size() + " policies");
         case StartEffect.Fail it -> done.add("Fail: " + it.reason());
         case StartEffect other -> done.add(other.getClass().getSimpleName());
       }
@@ -153,6 +156,42 @@ class StartTest {
     alsoAnswer(Address.of(third), 1, third, PEER, member(1, 9));
 
     assertThat(round()).containsExactly("TakeOver 9", "MEMBER");
+  }
+
+  /** Each answer has a policy that the others lack. */
+  private void addPolicies() {
+    answers.replaceAll(it -> new Answer(it.from(), new State("torc", it.state().entries(), List.of(),
+        it.state().topology(), it.state().disks(),
+        PolicyTable.EMPTY.with(Bytes.of(it.from().host()), Optional.empty()).entries())));
+  }
+
+  @Test
+  void anEmptyNodeKeepsThePoliciesOfAllAnswersBeforeItsIdentity() {
+    var third = member(3, 1);
+    answer(1, PEER, SELF, third);
+    alsoAnswer(Address.of(third), 1, third, PEER, SELF);
+    addPolicies();
+
+    assertThat(round()).containsExactly("2 policies", "TakeOver 3", "MEMBER");
+  }
+
+  @Test
+  void aNodeInDoubtGetsThePoliciesBeforeItIsConfirmed() {
+    isMemberIn(1);
+    round();
+    answer(1, PEER, runs());
+    addPolicies();
+
+    assertThat(round()).containsExactly("1 policies", "Confirm");
+  }
+
+  @Test
+  void anOutdatedDirectoryGetsThePoliciesBeforeItLosesItsDatabase() {
+    isMemberIn(1);
+    answer(1, PEER, member(1, 9));
+    addPolicies();
+
+    assertThat(round()).containsExactly("1 policies", "Supersede", "MEMBER");
   }
 
   @Test

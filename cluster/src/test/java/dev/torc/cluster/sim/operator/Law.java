@@ -15,6 +15,8 @@ enum Law {
   SILENCE_FOUNDS_NOTHING,
   /** A process that its peers hear is not disturbed by a copy of its directory, and in the end no copy runs. */
   THE_ORIGINAL_STAYS,
+  /** From its first step on, because they say which slots it holds. */
+  MEMBERS_KNOW_THE_POLICIES,
   /** When all volumes are back, all members run and serve all keys. */
   THE_CLUSTER_SERVES_AGAIN;
 

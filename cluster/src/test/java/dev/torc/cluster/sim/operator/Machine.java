@@ -145,6 +145,7 @@ final class Machine {
       case StartEffect.SendClaim it -> send(it.to(), it.claim());
       case StartEffect.KeepOrigin it -> volume.origin = it.origin();
       case StartEffect.KeepClaim it -> volume.claim = Optional.of(it.claim());
+      case StartEffect.KeepPolicies it -> volume.policies = volume.policies.merge(it.policies());
       case StartEffect.RestoreIdentity it -> volume.identity = site.mutant == StartMutant.PUBLISHES_BEFORE_ITS_IDENTITY
           ? Optional.of(new Volume.Identity(site.newId(), 0))
           : Optional.of(new Volume.Identity(it.self().id(), it.self().generation()));
@@ -213,7 +214,7 @@ final class Machine {
         ? state
         : new State(state.cluster(),
             state.entries().stream().map(it -> it.withStanding(it.state(), volume.cluster(), it.position())).toList(),
-            state.suspicions(), state.topology(), state.disks());
+            state.suspicions(), state.topology(), state.disks(), state.policies());
   }
 
   private void join(Address member) {
@@ -261,6 +262,9 @@ final class Machine {
       volume.topology = open.topology();
       volume.members = open.members();
     }
+    volume.policies = site.cluster == 0 ? site.policies() : volume.policies;
+    Law.MEMBERS_KNOW_THE_POLICIES.require(volume.cluster() != site.cluster || volume.policies.equals(site.policies()),
+        this + " runs without them");
     node = new Node(this, entry(identity), role, open.topology());
     node.onTick();
   }

@@ -34,7 +34,8 @@ final class Node {
     this.site = machine.site;
     this.id = self.id();
     this.isFounder = role == Role.FOUNDER;
-    this.gossiper = new Gossiper(self, machine.settings.seeds(), machine.volume.members, PolicyLayers.EMPTY,
+    this.gossiper = new Gossiper(self, machine.settings.seeds(), machine.volume.members,
+        PolicyLayers.EMPTY.withChanged(machine.volume.policies),
         new GossipConfig(Site.CLUSTER, 1_000, 3, 1_400, DetectionConfig.DEFAULT, machine.settings.expect(),
             Site.REPLICAS, (int) Site.SKEW_MILLIS),
         site.kernel.split());
@@ -70,7 +71,7 @@ final class Node {
   State state() {
     var state = gossiper.state();
     return new State(state.cluster(), state.entries(), state.suspicions(), state.topology(),
-        Optional.of(new DiskReport(id, machine.volume.store.disks().known())));
+        Optional.of(new DiskReport(id, machine.volume.store.disks().known())), state.policies());
   }
 
   Optional<Member> member(NodeId member) {

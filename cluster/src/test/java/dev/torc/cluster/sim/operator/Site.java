@@ -2,6 +2,8 @@ package dev.torc.cluster.sim.operator;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PositionTable;
 import dev.torc.cluster.ring.Ring;
@@ -28,6 +30,7 @@ final class Site {
   static final int TAGS = 4;
   /** Only these slots have keys. */
   static final List<Integer> SLOTS = IntStream.range(0, TAGS).mapToObj(number -> key(number).slot()).toList();
+  private static final PolicyTable POLICIES = PolicyTable.EMPTY.with(Bytes.of("prefix:"), Optional.of(Policy.NONE));
   private static final long NOON = 1_700_000_000_000L;
   private static final long TICK_MILLIS = 100;
 
@@ -51,6 +54,11 @@ final class Site {
     this.kernel = new SimKernel(seed, true);
     this.mutant = mutant;
     kernel.every(TICK_MILLIS, () -> machines.forEach(machine -> kernel.after(kernel.between(0, 20), machine::onTick)));
+  }
+
+  /** Only the first founders begin with them. No mutant concerns them. */
+  PolicyTable policies() {
+    return mutant == StartMutant.NONE ? POLICIES : PolicyTable.EMPTY;
   }
 
   static Key key(int number) {

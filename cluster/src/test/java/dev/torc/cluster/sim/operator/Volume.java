@@ -6,6 +6,7 @@ import dev.torc.cluster.disk.Disks;
 import dev.torc.cluster.membership.start.Directory;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
@@ -28,6 +29,7 @@ final class Volume {
   Optional<AcceptorState> votes = Optional.empty();
   Directory.Origin origin = Directory.Origin.UNKNOWN;
   Optional<MemberClaim> claim = Optional.empty();
+  PolicyTable policies = PolicyTable.EMPTY;
   boolean hasLeft;
   MemoryReplicaStore store;
   final TreeMap<Bytes, Bytes> rows = new TreeMap<>();
@@ -48,6 +50,7 @@ final class Volume {
     copy.votes = votes;
     copy.origin = origin;
     copy.claim = claim;
+    copy.policies = policies;
     copy.hasLeft = hasLeft;
     copy.store.continueFrom(store);
     copy.rows.putAll(rows);

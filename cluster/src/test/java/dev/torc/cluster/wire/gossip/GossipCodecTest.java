@@ -26,6 +26,7 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -48,6 +49,14 @@ public class GossipCodecTest {
     assertThat(Stream.of(Format.FOURTH, Format.CURRENT)
         .map(format -> (Ack2) GossipCodec.decode(GossipCodec.encode(new Ack2("", List.of(far)), format)))
         .map(read -> read.entries().getFirst().fitness().remoteness())).containsExactly(0, 3);
+  }
+
+  @Test
+  void aStateCarriesThePoliciesFromFormatFiveOn() {
+    var state = new State("c", List.of(), List.of(), Optional.empty(), Optional.empty(),
+        Stream.generate(new PolicyGenerator(1)::entry).limit(20).toList());
+    assertThat(GossipCodec.decode(GossipCodec.encode(state))).isEqualTo(state);
+    assertThat(GossipCodec.decode(GossipCodec.encode(state, 4))).isEqualTo(new State("c", List.of(), List.of()));
   }
 
   @Test

@@ -110,9 +110,7 @@ public final class SettingWaits {
   }
 
   private List<PolicyEntry> entryOf(Bytes prefix) {
-    // A configured policy has no time, and holds only at its node.
-    return shared.current().policies().entries().stream().filter(it -> it.prefix().equals(prefix) && it.hlc() > 0)
-        .toList();
+    return shared.current().policies().changes().stream().filter(it -> it.prefix().equals(prefix)).toList();
   }
 
   private Change ofTopology() {
