@@ -2,7 +2,6 @@ package dev.torc.engine;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.restore.FormerCluster;
 import dev.torc.cluster.restore.KeyCopies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.wire.HintCodec;
@@ -27,6 +26,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -40,17 +40,9 @@ public final class BackupReader implements AutoCloseable {
 
   /** @param slots which of them lack data of their own */
   private record Copy(Backup backup, Tables tables, SlotBook slots, Set<NodeId> hintOwners) {
-    private boolean counts(Table table, Key key, FormerCluster former) {
-      return switch (table) {
-        case RECORDS -> former.mayHold(backup.node(), key);
-        case ACCEPTORS -> former.isReplica(backup.node(), key);
-        default -> true;
-      };
-    }
-
     /** @param value of the key in the table; null if it has none */
-    private void addTo(KeyCopies found, Key key, FormerCluster former, Table table, byte[] value) {
-      if (value == null || !counts(table, key, former)) {
+    private void addTo(KeyCopies found, Key key, BiPredicate<NodeId, Key> isReplica, Table table, byte[] value) {
+      if (value == null || table == Table.ACCEPTORS && !isReplica.test(backup.node(), key)) {
         return;
       }
       switch (table) {
@@ -117,18 +109,18 @@ public final class BackupReader implements AutoCloseable {
   /**
    * Passes what the copies hold of each key.
    *
-   * @param former says whose records and acceptor states count for a key
+   * @param isReplica whether the acceptor state of this node counts for the key
    */
-  public void read(FormerCluster former, BiConsumer<Key, KeyCopies> visitor) {
-    read(former, visitor, false);
+  public void read(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor) {
+    read(isReplica, visitor, false);
   }
 
   /** As {@link #read}, but passes only acceptors' states, and only keys that have one. */
-  public void readAcceptors(FormerCluster former, BiConsumer<Key, KeyCopies> visitor) {
-    read(former, visitor, true);
+  public void readAcceptors(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor) {
+    read(isReplica, visitor, true);
   }
 
-  private void read(FormerCluster former, BiConsumer<Key, KeyCopies> visitor, boolean acceptorsOnly) {
+  private void read(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor, boolean acceptorsOnly) {
     var opened = new ArrayList<Cursor>();
     try {
       for (var copy : copies) {
@@ -148,7 +140,7 @@ public final class BackupReader implements AutoCloseable {
         byte[] merged = null;
         while (!cursors.isEmpty() && Arrays.equals(cursors.peek().key, disk)) {
           var cursor = cursors.remove();
-          merged = cursor.addTo(found, key, former, merged);
+          merged = cursor.addTo(found, key, isReplica, merged);
           if (cursor.next()) {
             cursors.add(cursor);
           }
@@ -161,15 +153,15 @@ public final class BackupReader implements AutoCloseable {
   }
 
   /** What {@link #read} passes for one key. */
-  public KeyCopies find(FormerCluster former, Key key) {
+  public KeyCopies find(BiPredicate<NodeId, Key> isReplica, Key key) {
     var found = new KeyCopies();
     var disk = DiskKey.of(key);
     for (var copy : copies) {
       try {
-        copy.addTo(found, key, former, Table.RECORDS, copy.tables.record(disk));
-        copy.addTo(found, key, former, Table.ACCEPTORS, copy.tables.acceptor(disk));
+        copy.addTo(found, key, isReplica, Table.RECORDS, copy.tables.record(disk));
+        copy.addTo(found, key, isReplica, Table.ACCEPTORS, copy.tables.acceptor(disk));
         for (var owner : copy.hintOwners) {
-          copy.addTo(found, key, former, Table.HINTS, copy.tables.hint(HintKey.of(owner, key)));
+          copy.addTo(found, key, isReplica, Table.HINTS, copy.tables.hint(HintKey.of(owner, key)));
         }
       } catch (MalformedException | RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
@@ -225,13 +217,13 @@ public final class BackupReader implements AutoCloseable {
      *
      * @param merged the record of the key that was added last, or null. The result is the next such value
      */
-    private byte[] addTo(KeyCopies found, Key of, FormerCluster former, byte[] merged) {
+    private byte[] addTo(KeyCopies found, Key of, BiPredicate<NodeId, Key> isReplica, byte[] merged) {
       try {
         var value = values.of(key, entries);
         if (table != Table.RECORDS || !Arrays.equals(value, merged)) {
-          copy.addTo(found, of, former, table, value);
+          copy.addTo(found, of, isReplica, table, value);
         }
-        return table == Table.RECORDS && copy.counts(table, of, former) ? value : merged;
+        return table == Table.RECORDS ? value : merged;
       } catch (MalformedException | RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
       }

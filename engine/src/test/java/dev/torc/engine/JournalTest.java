@@ -5,8 +5,6 @@ import static dev.torc.engine.Scratch.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.restore.FormerCluster;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -251,7 +249,7 @@ class JournalTest {
     }
     var found = new TreeMap<String, String>();
     try (var reader = BackupReader.open(List.of(new Backup(copy, new NodeId(1), 0, "", "")), 64 << 20)) {
-      reader.read(new FormerCluster(List.of(), ReplicaCounts.UNIFORM),
+      reader.read((node, key) -> true,
           (key, copies) -> found.put(key.bytes().text(), text(RecordCodec.encode(copies.record()))));
     }
     assertThat(found).hasSize(KEYS).containsEntry("k1", "second");

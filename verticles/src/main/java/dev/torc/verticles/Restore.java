@@ -253,9 +253,9 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     var nodes = new TreeMap<NodeId, NewNode>();
     made.forEach(node -> nodes.put(node.member().id(), node));
     var decisions = new Decisions();
-    reader.readAcceptors(former, (key, found) -> decisions.learn(found.latest()));
-    var records = new RestoredRecords(decisions, key -> reader.find(former, key));
-    reader.read(former, (key, found) -> add(key, records.of(key, found), plan, nodes));
+    reader.readAcceptors(former::isReplica, (key, found) -> decisions.learn(found.latest()));
+    var records = new RestoredRecords(decisions, key -> reader.find(former::isReplica, key));
+    reader.read(former::isReplica, (key, found) -> add(key, records.of(key, found), plan, nodes));
     made.forEach(NewNode::write);
   }
 

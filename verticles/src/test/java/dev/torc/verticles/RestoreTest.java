@@ -96,9 +96,6 @@ class RestoreTest {
       current.add(new HintStep.Keep(new NodeId(9), key(database, "hinted-key"), SET));
     }
     current.add(new StoreStep.Merge(LARGE, written(Content.of(Bytes.of(new byte[10 << 20])))));
-    behind.add(current.getLast());
-    current.add(new StoreStep.Merge(key(0, "single:{slot}first"), MEMBER));
-    behind.add(new StoreStep.Merge(key(0, "single:{slot}second"), MEMBER));
     copies = List.of(copy(nodes.getFirst().directory(), current), copy(nodes.getLast().directory(), behind));
   }
 
@@ -132,15 +129,6 @@ class RestoreTest {
         }
         assertThat(client.askAll("SMEMBERS hinted-key", "SCARD hinted-key")).containsExactly("['old']", ":1");
       }
-    }
-  }
-
-  @Test
-  void beforeTheFirstMoveOnlyTheRecordsOfReplicasAreRestored(@TempDir Path target) throws RocksDBException {
-    var node = new Restore(copies, TWO.subList(0, 1), target, false).run().getFirst().directory();
-    try (var tables = Tables.openForReading(node.resolve(Tables.DIRECTORY), EngineConfig.of(node, 64 << 20))) {
-      assertThat(tables.record(DiskKey.of(key(0, "single:{slot}first"))) == null)
-          .isNotEqualTo(tables.record(DiskKey.of(key(0, "single:{slot}second"))) == null);
     }
   }
 

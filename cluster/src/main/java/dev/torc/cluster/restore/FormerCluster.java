@@ -38,15 +38,6 @@ public record FormerCluster(List<Topology> topologies, ReplicaCounts counts) {
   }
 
   /**
-   * Whether a record of the node counts. After a move, a former replica may have the only copy of a write. Before the
-   * first move, deletions do not wait for a copy outside the replicas, so it may be of a deleted key.
-   */
-  public boolean mayHold(NodeId node, Key key) {
-    return counts.inUse().size() == 1 || isReplica(node, key)
-        || topologies.stream().anyMatch(it -> it.slotEpoch() > Topology.FIRST_EPOCH);
-  }
-
-  /**
    * How many slots may lack writes that a quorum acknowledged. They do not if half of the replicas in each data centre
    * were copied, for every N in use.
    *

@@ -69,16 +69,6 @@ class FormerClusterTest {
     assertThat(replicas(new FormerCluster(List.of(before, after), once()))).containsExactly(1, 4);
   }
 
-  @Test
-  void aRecordOutsideItsReplicasCountsOnlyAfterAMove() {
-    var moved = FIVE.withSlots(new TreeMap<>(Map.of(KEY.slot(), holders(4, 2, 3, 1, 5))), new TreeMap<>(),
-        new TreeSet<>(List.of(KEY.slot())));
-    var nodes = LongStream.rangeClosed(1, 5).mapToObj(NodeId::new).toList();
-    assertThat(nodes).filteredOn(node -> new FormerCluster(List.of(FIVE), once()).mayHold(node, KEY))
-        .isEqualTo(FIVE.owners().of(KEY.slot()).first(1));
-    assertThat(nodes).allMatch(node -> new FormerCluster(List.of(FIVE, moved), once()).mayHold(node, KEY));
-  }
-
   private static List<Integer> replicas(FormerCluster cluster) {
     return IntStream.rangeClosed(1, 5).filter(node -> cluster.isReplica(new NodeId(node), KEY)).boxed().toList();
   }
