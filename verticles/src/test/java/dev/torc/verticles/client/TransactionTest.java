@@ -94,7 +94,7 @@ class TransactionTest extends SharedNode {
 
   @Test
   void aLimitOfCodeChannelsOrPatternsFailsItsTransaction() {
-    var code = ("do local a" + ",a".repeat(199) + " end ").repeat(1_900);
+    var code = ("do local a" + ",a".repeat(199) + " end ").repeat(4_000);
     client.ask("SADD limited " + "a".repeat(1_000));
 
     for (var step : List.of(List.of("EVAL", code, "0"), List.of("PUBLISH", "c".repeat(65_537), "m"),
