@@ -228,8 +228,8 @@ final class Execution extends CompositeCoordination {
     triedSinceMillis += tookMillis;
     if (isAside) {
       contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
-    } else if (!lost.isEmpty() && !Routes.lags(request.anchor(), context)
-        && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+    } else if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
+        && Routes.mayClaim(request.anchor(), context)) {
       claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
       // If this executor dies, the requests of others must outlast its claim.
       long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());

@@ -4,6 +4,7 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.LinkWatch;
 import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
@@ -94,14 +95,27 @@ public final class Routes {
    * its own link has become long or congested, and no peer is at fault. Its locks would hold up all other nodes.
    */
   public static boolean lags(int anchor, EventContext context) {
+    return lags(anchor, false, context);
+  }
+
+  /**
+   * The claims of a node that lags would hold up all other nodes. Congestion may close one of its links. So an owner
+   * behind a dead link still counts as late.
+   */
+  public static boolean mayClaim(int anchor, EventContext context) {
+    return !lags(anchor, true, context);
+  }
+
+  private static boolean lags(int anchor, boolean countsDeadLinks, EventContext context) {
     long maxMillis = ExecutorWatch.SILENT_MILLIS / 2
         + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
     var replicas = context.ring().preferenceList(anchor);
     int late = 0;
     for (int i = 0; i < replicas.owners(); i++) {
       var node = replicas.nodes().get(i);
-      late += !node.equals(context.self()) && context.isLive(node)
-          && context.estimates().latestMillis(node, context.now()) >= maxMillis ? 1 : 0;
+      long millis = node.equals(context.self()) ? 0 : context.estimates().latestMillis(node, context.now());
+      late += millis >= maxMillis
+          && (context.isLive(node) || (countsDeadLinks && millis >= LinkWatch.DEAD_AFTER_MICROS / 1_000)) ? 1 : 0;
     }
     return 2 * late > replicas.owners() && context.ring().members().stream().map(RingMember::id)
         .noneMatch(node -> !node.equals(context.self()) && context.isLive(node)

@@ -6,6 +6,8 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.sim.cluster.SimNetwork;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -182,6 +184,26 @@ class RealNetworkTest {
   private static List<String> popped(List<Wan.Client> workers) {
     return workers.stream().flatMap(worker -> worker.replies.stream()).flatMap(it -> it.strings().stream().skip(1))
         .toList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, true", "300, false"})
+  void aNodeWithADeadLinkClaimsKeysOnlyIfItsOtherPeerIsNear(long millis, boolean isClaimed) {
+    int[] nodes = wan.regions(2, 2, 2).replicas("a");
+    wan.cluster.network().disturbConnections(
+        it -> it.from() == nodes[2] && wan.cluster.indexOf(it.to()) == nodes[0] ? SimNetwork.LOST : 0);
+    wan.pass(RECONNECTED_MILLIS);
+    var claims = wan.watch((node, effect) -> effect instanceof Effect.Store it && it.step() instanceof BatchStep.Claim);
+    var votes = wan.hold(BatchStep.Prepare.class, nodes[0]);
+    var overtaken = wan.send(nodes[0], "APPEND a slow");
+    wan.sendAlone(nodes[1], "APPEND a quick").reply();
+    wan.pass(120);
+
+    wan.move(nodes[0], millis, Wan.UNLIMITED);
+    votes.release();
+
+    assertThat(overtaken.reply()).endsWith("9");
+    assertThat(!claims.isEmpty()).isEqualTo(isClaimed);
   }
 
   /** The node has clients too. At place 0 it is the executor of the shared key when its links change. */
