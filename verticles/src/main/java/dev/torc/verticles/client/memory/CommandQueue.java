@@ -58,7 +58,7 @@ public final class CommandQueue {
    * What runs now in place of the command.
    *
    * @param isValid whether the client may send the command with so many words. If not, the transaction cannot run. Any
-   *   other error is the reply of this command in that of EXEC, except for a key or channel that is too long
+   *   other error is the reply of this command in that of EXEC. A key or channel that is too long counts as invalid
    */
   public Command next(List<Bytes> words, Command command, boolean isValid) {
     return switch (command) {
