@@ -69,8 +69,8 @@ public final class TopologyCommands {
       arrange(command, reply);
       return;
     }
-    var names = names(command);
     var members = shared.current().ringMembers();
+    var names = names(command, members);
     var unknown = names.stream().filter(name -> find(name, members, topology.get()).isEmpty()).findFirst();
     if (unknown.isPresent()) {
       reply.accept(ErrorCode.ERR.error("no node has the name '" + unknown.get() + "'; the nodes are "
@@ -87,12 +87,14 @@ public final class TopologyCommands {
     }
   }
 
-  /** Each name once. */
-  private static List<String> names(KvCommand.Topology command) {
+  /** Each name once. The names of a recovery are optional, so a lone FORCE is a name only if a member has it. */
+  private static List<String> names(KvCommand.Topology command, List<Member> members) {
     var text = command.node().text();
+    boolean isOption = !command.isForced() && command.node().isWord("FORCE")
+        && members.stream().noneMatch(member -> member.name().equals(text));
     return switch (command.verb()) {
       case PACE -> List.of();
-      case RECOVER -> text.isEmpty() ? List.of() : listed(text);
+      case RECOVER -> text.isEmpty() || isOption ? List.of() : listed(text);
       case CANSTOP -> listed(text);
       default -> List.of(text);
     };

@@ -43,6 +43,11 @@ class TopologyCommandsTest extends SharedNode {
   }
 
   @Test
+  void aForcedRecoveryNeedsNoNames() {
+    assertThat(client.ask("KV.TOPOLOGY RECOVER FORCE")).contains("no recovery is needed").doesNotContain("FORCE");
+  }
+
+  @Test
   void aRecoveryNamesTheAcceptedLossUnlessItCountsAllSlots() {
     assertThat(TopologyCommands.recovery(7, Optional.of("9 slots")))
         .isEqualTo(RespValue.bulk("7 of 16384 slots may have lost writes. This loss is accepted too: 9 slots"));
