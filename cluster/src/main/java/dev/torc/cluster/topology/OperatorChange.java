@@ -36,7 +36,7 @@ public sealed interface OperatorChange extends TopologyChange {
       }
       var members = new ArrayList<>(present.members());
       var gone = replaced.flatMap(present::member);
-      members.replaceAll(member -> gone.isPresent() && member.equals(gone.get()) ? member.as(Standing.DEAD) : member);
+      members.replaceAll(member -> gone.equals(Optional.of(member)) ? changed(member, Standing.DEAD) : member);
       int weight = gone.map(member -> member.place().weight()).orElse(place.weight());
       members.add(TopologyMember.joining(gone.map(TopologyMember::place)
           .filter(left -> isVacant(left, present) && left.overlaps(place.at(left.position(), weight)))
@@ -71,18 +71,12 @@ public sealed interface OperatorChange extends TopologyChange {
   record Stand(NodeId id, Standing standing) implements OperatorChange {
     @Override
     public Optional<Topology> on(Topology present) {
-      return replaced(present, id, member -> holdsFor(member) ? member : changed(member));
+      return replaced(present, id, member -> holdsFor(member) ? member : changed(member, standing));
     }
 
     /** A dead member loses its slots already. As a leaving one, it would block their moves. */
     private boolean holdsFor(TopologyMember member) {
       return member.standing() == standing || member.isDead() && standing == Standing.OUT;
-    }
-
-    /** A cancel must keep the member. So a newcomer does not go back to the entry from before its join. */
-    private TopologyMember changed(TopologyMember member) {
-      boolean isJoining = member.isIn() && member.before().filter(it -> it.standing() == Standing.OUT).isPresent();
-      return (isJoining ? member.settled() : member).as(standing);
     }
   }
 
@@ -239,6 +233,12 @@ public sealed interface OperatorChange extends TopologyChange {
     }
     return Copies.of(most.entrySet().stream()
         .map(it -> new Copies.OfCenter(it.getKey(), it.getValue(), false)).toList());
+  }
+
+  /** A cancel must keep the member. So a newcomer does not go back to the entry from before its join. */
+  private static TopologyMember changed(TopologyMember member, Standing standing) {
+    boolean isJoining = member.isIn() && member.before().filter(it -> it.standing() == Standing.OUT).isPresent();
+    return (isJoining ? member.settled() : member).as(standing);
   }
 
   /** The new entry of a member. */

@@ -148,6 +148,13 @@ class OperatorChangeTest {
   }
 
   @Test
+  void aNewNodeWhoseReplacementIsCancelledStays() {
+    var back = cancelled(after(THREE, JOIN_4, replace(4, 5)), 4);
+    assertThat(member(back, 4).standing()).isEqualTo(Standing.IN);
+    assertThat(member(back, 5).standing()).isEqualTo(Standing.OUT);
+  }
+
+  @Test
   void aChangeThatIsCompleteIsNotCancelled() {
     var joined = settled(after(THREE, JOIN_4));
     assertThat(OperatorChange.Restore.cancelling(member(joined, 4)).on(joined)).isEmpty();
