@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * How many slots each member holds, and how many it is to hold.
  *
  * @param parts by id of the member
- * @param slotsLeft of how many slots the owners are not the wanted ones
+ * @param slotsLeft of how many slots the owners are not the wanted ones, for some N
  */
 public record Balance(List<Part> parts, int slotsLeft) {
   public static final Balance NONE = new Balance(List.of(), 0);
@@ -26,28 +26,30 @@ public record Balance(List<Part> parts, int slotsLeft) {
     parts = List.copyOf(parts);
   }
 
-  /** @param target computes the wanted owners */
-  public static Balance of(Topology topology, Target target) {
-    return of(topology, target.of(topology));
+  /**
+   * @param target computes the wanted owners
+   * @param counts each N that keys may have; 0 for that of the cluster
+   */
+  public static Balance of(Topology topology, Target target, List<Integer> counts) {
+    return of(topology, target.of(topology), counts);
   }
 
-  private static Balance of(Topology topology, SlotTable target) {
+  private static Balance of(Topology topology, SlotTable target, List<Integer> counts) {
     var held = new TreeMap<NodeId, Integer>();
     var coming = new TreeMap<NodeId, Integer>();
     int left = 0;
     for (int slot = 0, next; slot < Slot.COUNT; slot = next) {
       next = endOfRun(slot, topology.owners(), target);
       int slots = next - slot;
-      var owners = topology.owners().of(slot).first(0);
-      var wanted = target.of(slot).first(0);
-      boolean isSettled = owners.size() == wanted.size();
-      for (var node : owners) {
+      var owners = topology.owners().of(slot);
+      var wanted = target.of(slot);
+      boolean isSettled = counts.stream().allMatch(count -> owners.hasSameNodes(wanted, count));
+      for (var node : owners.first(0)) {
         held.merge(node, slots, Integer::sum);
       }
-      for (var node : wanted) {
-        if (!owners.contains(node)) {
+      for (var node : wanted.first(0)) {
+        if (!owners.first(0).contains(node)) {
           coming.merge(node, slots, Integer::sum);
-          isSettled = false;
         }
       }
       left += isSettled ? 0 : slots;

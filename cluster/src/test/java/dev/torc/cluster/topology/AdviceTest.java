@@ -39,7 +39,7 @@ class AdviceTest {
 
   private List<Advice> advice(boolean isMoving) {
     var ring = Ring.of(members.stream().map(Member::ringMember).toList(), copies, PositionTable.EMPTY);
-    var parts = Balance.of(Topology.first(ring), new Target()).parts();
+    var parts = Balance.of(Topology.first(ring), new Target(), List.of(0)).parts();
     return Advice.of(members, copies, new Balance(parts, isMoving ? 1 : 0));
   }
 

@@ -146,7 +146,7 @@ class PlacementTest {
   }
 
   private static List<String> advice(Topology topology) {
-    return Advice.of(List.of(), topology.terms().copies(), Balance.of(topology, new Target())).stream()
+    return Advice.of(List.of(), topology.terms().copies(), Balance.of(topology, new Target(), List.of(0))).stream()
         .map(Advice::text)
         .toList();
   }

@@ -1,5 +1,7 @@
 package dev.torc.verticles.gossip;
 
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.Balance;
 import dev.torc.cluster.topology.Target;
@@ -12,19 +14,21 @@ import java.util.function.Supplier;
 final class LatestBalance implements Supplier<Balance> {
   private final Topology topology;
   private final Target target;
+  private final PolicyTable policies;
   private Balance balance;
 
   /** @param target of the same node, and shared by its topologies, because they mostly have the same members */
-  LatestBalance(Topology topology, Target target) {
+  LatestBalance(Topology topology, Target target, PolicyTable policies) {
     this.topology = topology;
     this.target = target;
+    this.policies = policies;
   }
 
   @Override
   public Balance get() {
     synchronized (target) {
       if (balance == null) {
-        balance = Balance.of(topology, target);
+        balance = Balance.of(topology, target, ReplicaCounts.of(policies).inUse());
       }
       return balance;
     }

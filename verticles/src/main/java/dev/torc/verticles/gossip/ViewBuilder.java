@@ -91,7 +91,7 @@ final class ViewBuilder {
   void onTopology(Topology topology) {
     hasTopology = true;
     ring = Ring.of(topology, ring);
-    balances = new LatestBalance(topology, target);
+    balances = new LatestBalance(topology, target, policies);
     keeping.onRing(ring);
     publish();
   }
@@ -119,6 +119,7 @@ final class ViewBuilder {
   /** Policies hold on this node even if they cannot be written, because other nodes may have them already. */
   void onPolicies(PolicyLayers layers) {
     policies = layers.whole();
+    ring.topology().ifPresent(topology -> balances = new LatestBalance(topology, target, policies));
     try {
       policySave.run();
     } finally {

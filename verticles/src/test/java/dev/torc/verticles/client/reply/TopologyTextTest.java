@@ -46,7 +46,7 @@ class TopologyTextTest {
         i -> Member.founding(new NodeId(i), "n" + i, 1, "host", 7_000 + i, 17_000 + i, "", "", 1)
             .withStanding(MemberState.NORMAL, 1, i - 1).withLoad(new NodeLoad(0, diskBytes, 0)))
         .toList();
-    var balance = ring.topology().map(it -> Balance.of(it, new Target())).orElse(Balance.NONE);
+    var balance = ring.topology().map(it -> Balance.of(it, new Target(), List.of(0))).orElse(Balance.NONE);
     return TopologyText.of(
         new ClusterView(members.getFirst(), members, ring, members.stream().limit(up).map(Member::id).toList(), true,
             PolicyTable.EMPTY, new HealthReport(List.of(), List.of()), () -> balance, UserTable.OPEN),
