@@ -261,7 +261,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
 
   private static void add(Key key, StoredRecord record, Plan plan, TreeMap<NodeId, NewNode> nodes) {
     if (!record.isEmpty()) {
-      for (var holder : plan.ring.preferenceList(key.slot(), plan.counts.of(key.bytes())).nodes()) {
+      for (var holder : plan.ring.preferenceList(key.slot(), plan.counts.of(key)).nodes()) {
         Optional.ofNullable(nodes.get(holder)).ifPresent(node -> node.add(key, record));
       }
     }

@@ -21,7 +21,7 @@ import java.util.Arrays;
  * of its collection. The elements of a collection are next to each other, in the order of a hash of their names.
  *
  * @param bytes the name of the key; for an element the name of its collection, the id of the element, and the length of
- *   that name. So a rule for a prefix of names holds for elements too
+ *   that name
  * @param position 48 bits
  * @param database clients see those below {@link #DATABASES}. Those from {@link #ELEMENTS} on have elements, and the
  *   others records of Torc's own
@@ -77,6 +77,11 @@ public record Key(Bytes bytes, int slot, long position, int database) implements
   }
 
   public boolean isElement() { return isOfElements(database); }
+
+  /** The name whose policy applies. A prefix may also match the id that follows it in the bytes of an element. */
+  public Bytes name() {
+    return isElement() ? bytes.slice(0, nameLength(bytes)) : bytes;
+  }
 
   /** The key whose element this is. */
   public Key collection() {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.policy;
 
-import dev.torc.protocol.Bytes;
+import dev.torc.cluster.key.Key;
+import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -33,6 +34,8 @@ public final class ReplicaCounts {
         counts.add(replicas);
         for (byte b : entry.prefix().array()) {
           digest = (digest ^ b & 0xff) * FNV_PRIME;
+          // Such a byte can begin the id of an element. Trees of format 4 may have that element under another N.
+          digest += Byte.toUnsignedInt(b) <= ValueType.SEGMENTS.ordinal() ? 1 : 0;
         }
         digest = (digest + 1 ^ replicas << 8) * FNV_PRIME;
       }
@@ -41,8 +44,8 @@ public final class ReplicaCounts {
   }
 
   /** 0 for the cluster's default N. */
-  public int of(Bytes key) {
-    return digest == 0 ? 0 : table.resolve(key).replicas().orElse(0);
+  public int of(Key key) {
+    return digest == 0 ? 0 : table.resolve(key.name()).replicas().orElse(0);
   }
 
   /** Each N that a key can have, ascending. 0 is the cluster's default. */

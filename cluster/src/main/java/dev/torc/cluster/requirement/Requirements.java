@@ -66,7 +66,7 @@ public final class Requirements {
 
   /** N; 0 is the ring's. */
   public int replicas(Key key) {
-    return policies.get().resolve(key.bytes()).replicas().orElse(0);
+    return policies.get().resolve(key.name()).replicas().orElse(0);
   }
 
   /** A read that Torc makes for itself, outside any session. */

@@ -27,7 +27,7 @@ public record FormerCluster(List<Topology> topologies, ReplicaCounts counts) {
    * state of a value that was deleted since.
    */
   public boolean isReplica(NodeId node, Key key) {
-    int count = counts.of(key.bytes());
+    int count = counts.of(key);
     for (var topology : topologies) {
       if (topology.owners().of(key.slot()).first(count).contains(node)
           || topology.moving().of(key.slot()).first(count).contains(node)) {

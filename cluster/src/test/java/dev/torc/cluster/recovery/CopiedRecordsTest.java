@@ -74,8 +74,8 @@ class CopiedRecordsTest extends CopyRig {
   void beforeTheFirstMoveAKeyIsCopiedOnlyBetweenItsReplicas(int n) {
     var counts = twoCounts(n);
     load(1, counts);
-    expected.keySet().removeIf(it -> counts.of(it.bytes()) == 1
-        || !context.ring().preferenceList(it.slot(), counts.of(it.bytes())).contains(SELF));
+    expected.keySet().removeIf(it -> counts.of(it) == 1
+        || !context.ring().preferenceList(it.slot(), counts.of(it)).contains(SELF));
     finish();
   }
 

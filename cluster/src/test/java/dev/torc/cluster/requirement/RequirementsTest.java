@@ -5,9 +5,12 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
 import java.util.Optional;
@@ -39,6 +42,17 @@ class RequirementsTest {
     var key = Key.of(Key.LAST_DATABASE, Bytes.of("cache:1"));
     assertThat(requirements.read(key, Level.QUORUM, Selected.NONE).terms().replicas()).isOne();
     assertThat(requirements.write(key, Content.TOMBSTONE, Level.QUORUM).terms().replicas()).isOne();
+  }
+
+  @Test
+  void anElementHasTheReplicasOfItsCollectionWhateverPrefixItsIdMatches() {
+    var key = Key.of(Bytes.of("cache:safe:1"));
+    for (var type : ValueType.values()) {
+      var element = key.element(Element.id(type, Bytes.of("field")));
+      var table = policies.with(element.bytes().slice(0, key.bytes().size() + 1), replicas(1));
+      assertThat(ReplicaCounts.of(table).of(element)).isEqualTo(5);
+      assertThat(new Requirements(Level.SLOPPY, Level.SLOPPY, 1, () -> table).replicas(element)).isEqualTo(5);
+    }
   }
 
   /** A read below a majority does not wait for a lock, so it must find the write merged. */

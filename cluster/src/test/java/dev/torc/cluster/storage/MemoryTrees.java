@@ -71,7 +71,7 @@ public final class MemoryTrees implements Trees {
     if (difference == 0) {
       return;
     }
-    int replicas = counts.of(key.bytes());
+    int replicas = counts.of(key);
     var tree = leaves.computeIfAbsent(replicas, unknown -> new TreeMap<>());
     tree.merge(TreeNodes.leaf(key), difference, (a, b) -> (a ^ b) == 0 ? null : a ^ b);
     if (tree.isEmpty()) {
@@ -89,7 +89,7 @@ public final class MemoryTrees implements Trees {
 
   @Override
   public int replicasOf(Key key) {
-    return counts.of(key.bytes());
+    return counts.of(key);
   }
 
   @Override
@@ -145,7 +145,7 @@ public final class MemoryTrees implements Trees {
       }
       last = key;
       looks++;
-      if (counts.of(key.bytes()) == digests.scope().replicas()) {
+      if (counts.of(key) == digests.scope().replicas()) {
         keys.add(new TreeAnswer.Digest(key, RecordHash.of(key, entry.getValue())));
       }
     }

@@ -41,7 +41,7 @@ final class LeafScan {
       last = here;
       looks++;
       bytes += key.bytes().size();
-      if (counts.of(key.bytes()) == digests.scope().replicas()) {
+      if (counts.of(key) == digests.scope().replicas()) {
         var value = records.value();
         valueBytes += value.length;
         keys.add(new TreeAnswer.Digest(key, RecordHash.of(key, RecordCodec.decode(value))));

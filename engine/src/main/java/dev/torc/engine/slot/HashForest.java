@@ -50,7 +50,7 @@ public final class HashForest implements Trees {
 
   @Override
   public int replicasOf(Key key) {
-    return counts.of(key.bytes());
+    return counts.of(key);
   }
 
   @Override

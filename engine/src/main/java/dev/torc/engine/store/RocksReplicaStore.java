@@ -359,7 +359,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   @Override
   public boolean isKeeper(Key key) {
     return !current.has(Table.SUMMARIES)
-        || database.ring().isKeeper(database.self(), key.slot(), database.slots().forest().counts().of(key.bytes()));
+        || database.ring().isKeeper(database.self(), key.slot(), database.slots().forest().counts().of(key));
   }
 
   @Override

@@ -263,7 +263,7 @@ final class SalvageRun {
     for (var entry : entries) {
       try {
         var key = DiskKey.parse(entry.key(), 0);
-        if (takesAll(reading) || replicaCounts().of(key.bytes()) == 1) {
+        if (takesAll(reading) || replicaCounts().of(key) == 1) {
           merges.add(new StoreStep.Merge(key, RecordCodec.decode(entry.value())));
         }
       } catch (MalformedException damaged) {

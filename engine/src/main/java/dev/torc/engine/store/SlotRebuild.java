@@ -102,7 +102,7 @@ public final class SlotRebuild {
   void onChanged(Key key, StoredRecord before, StoredRecord now) {
     int delta = valuesIn(now) - valuesIn(before);
     long difference = RecordHash.of(key, before) ^ RecordHash.of(key, now);
-    int replicas = partition.of(key.bytes());
+    int replicas = partition.of(key);
     var expiring = Expiries.change(before, now);
     if (key.database() != 0 && counts.isCounted(key.slot())) {
       known.databases().add(key.database(), key.slot(), delta, expiring);
@@ -166,7 +166,7 @@ public final class SlotRebuild {
   private void add(Key key, StoredRecord record) {
     filter.onRead(key);
     int values = valuesIn(record);
-    soFar.add(values, partition.of(key.bytes()), TreeNodes.leaf(key), RecordHash.of(key, record));
+    soFar.add(values, partition.of(key), TreeNodes.leaf(key), RecordHash.of(key, record));
     soFar.add(key.database(), values, Expiries.change(StoredRecord.EMPTY, record));
   }
 

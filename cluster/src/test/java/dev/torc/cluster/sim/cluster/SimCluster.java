@@ -156,7 +156,7 @@ public final class SimCluster {
 
   /** N of the key by its policy; 0 is the ring's. */
   public int replicasOf(Key key) {
-    return counts.of(key.bytes());
+    return counts.of(key);
   }
 
   /** Whether the owners of slots change during the run. */
