@@ -156,14 +156,19 @@ final class RangeCatchUp {
 
   /**
    * Whether a copied record is stored. A page has the keys of each N, so this node or the source may be no replica of
-   * one. In the first epoch nothing releases such a copy, and it outlives the tombstone of its key.
+   * one. In the first epoch nothing releases such a copy, and it outlives the tombstone of its key. Later,
+   * reaping waits for its release only if this node is a keeper of the key, or has got it in a move.
    */
   boolean keeps(Key key, NodeId source, TaskContext context) {
-    if (epoch > Topology.FIRST_EPOCH || trees.inUse().size() == 1) {
+    boolean isReleasing = epoch > Topology.FIRST_EPOCH;
+    if (trees.inUse().size() == 1 || (isReleasing && sources.needed() == Sources.Needed.HALF_OF_OWNERS)) {
       return true;
     }
-    var replicas = context.ring().preferenceList(key.slot(), trees.replicasOf(key));
-    return replicas.contains(context.self()) && replicas.contains(source);
+    int count = trees.replicasOf(key);
+    var replicas = context.ring().preferenceList(key.slot(), count);
+    return isReleasing
+        ? replicas.contains(context.self()) || context.ring().isKeeper(context.self(), key.slot(), count)
+        : replicas.contains(context.self()) && replicas.contains(source);
   }
 
   boolean hasLostSynced() {

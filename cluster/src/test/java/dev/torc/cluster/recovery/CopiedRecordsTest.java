@@ -8,7 +8,10 @@ import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
@@ -27,6 +30,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -76,6 +80,20 @@ class CopiedRecordsTest extends CopyRig {
     load(1, counts);
     expected.keySet().removeIf(it -> counts.of(it) == 1
         || !context.ring().preferenceList(it.slot(), counts.of(it)).contains(SELF));
+    finish();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void outsideAMoveOnlyAKeeperStoresACopiedKey(int shift) {
+    var members = IntStream.rangeClosed(1, 5)
+        .mapToObj(id -> new RingMember(new NodeId(id), (id + shift) % 5, 1, "zone", "center")).toList();
+    var first = Topology.first(Ring.of(members, 1));
+    ring = Ring.of(first.withTerms(first.terms()), Ring.empty());
+    var counts = twoCounts(5);
+    factors = counts.inUse();
+    load(1, counts);
+    expected.keySet().removeIf(it -> !ring.isKeeper(SELF, it.slot(), counts.of(it)));
     finish();
   }
 

@@ -32,6 +32,8 @@ abstract class CopyRig {
   long millis;
   long roundTripMillis;
   boolean isIdle = true;
+  Ring ring = RecoveryTranscript.THREE;
+  List<Integer> factors = List.of(0);
 
   abstract StoreAnswer answer(NodeId node, StoreStep step);
 
@@ -41,7 +43,7 @@ abstract class CopyRig {
   /** The steps that an earlier process has left open are not performed. */
   void start(CatchUpConfig config, SlotStates slots, Trees trees) {
     events.clear();
-    task = new CatchUp(config, slots, trees, () -> List.of(0), () -> KnownDisks.NONE, state -> {});
+    task = new CatchUp(config, slots, trees, () -> factors, () -> KnownDisks.NONE, state -> {});
   }
 
   void pass(long duration) {
@@ -68,7 +70,7 @@ abstract class CopyRig {
 
     @Override
     public Ring ring() {
-      return RecoveryTranscript.THREE;
+      return ring;
     }
 
     @Override
