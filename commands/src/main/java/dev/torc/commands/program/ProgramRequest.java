@@ -6,7 +6,6 @@ import dev.torc.protocol.command.option.EventClasses;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Consecutive programs of one connection. Its time and its seed stay the same if it runs again.
@@ -52,7 +51,7 @@ public record ProgramRequest(long timeMicros, long seed, EventClasses events, Li
    * seconds: a script that derives a key from it must find that key again in a quick retry.
    */
   long timeMicrosAt(long wallMillis) {
-    long seconds = TimeUnit.MICROSECONDS.toSeconds(TimeUnit.MILLISECONDS.toMicros(wallMillis) - timeMicros);
-    return timeMicros + TimeUnit.SECONDS.toMicros(Math.max(0, seconds));
+    long seconds = (wallMillis * 1_000 - timeMicros) / 1_000_000;
+    return timeMicros + Math.max(0, seconds) * 1_000_000;
   }
 }
