@@ -2,6 +2,7 @@ package dev.torc.engine.database;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.slot.Strays;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.DiskState;
@@ -122,9 +123,10 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     return format != 0 && refusalOfAll() == null;
   }
 
-  /** Of how many slots this node holds records without owning them. */
+  /** Of how many slots this node holds records without owning them. A salvage may still bring such records. */
   public int strays() {
-    return Strays.count(ring, self, slots().forest());
+    int unread = ring.epoch() > Topology.FIRST_EPOCH && book().awaiting() > 0 ? 1 : 0;
+    return unread + Strays.count(ring, self, slots().forest());
   }
 
   public Ring ring() {

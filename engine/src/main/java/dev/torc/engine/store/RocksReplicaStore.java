@@ -200,9 +200,18 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
    * and it adds no records to the cache.
    */
   public List<StoreAnswer> performBackground(List<StoreStep> steps, Moment at) {
+    return performBackground(steps, true, at);
+  }
+
+  /** As {@link #performBackground(List, Moment)}, also in slots that have moved. A salvaged record has no epoch. */
+  List<StoreAnswer> mergeSalvaged(List<StoreStep> merges, Moment at) {
+    return performBackground(merges, false, at);
+  }
+
+  private List<StoreAnswer> performBackground(List<StoreStep> steps, boolean isOfLoops, Moment at) {
     sync.defer(true);
     run.records().onlyPasses(true);
-    var answers = perform(steps, at);
+    var answers = withStalled(steps, performUntilStalled(steps, isOfLoops, at));
     run.records().onlyPasses(false);
     sync.defer(false);
     return answers;

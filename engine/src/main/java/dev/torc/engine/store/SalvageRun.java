@@ -273,7 +273,7 @@ final class SalvageRun {
     if (merges.isEmpty()) {
       return;
     }
-    for (var answer : store.performBackground(merges, database.now())) {
+    for (var answer : store.mergeSalvaged(merges, database.now())) {
       if (!(answer.content() instanceof StoreAnswer.Merged)) {
         throw new RocksDBException("a salvaged record cannot be merged into the database: " + answer);
       }

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.SlotStep;
@@ -26,6 +29,8 @@ import dev.torc.protocol.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,6 +122,26 @@ class SalvageTest {
         assertThat(Scratch.read(store, "k" + i)).isEqualTo(values[i]);
         assertThat(database.book().wholeness(Rot.slot("k" + i))).isEqualTo(new Wholeness(1, true, false));
       }
+    }
+  }
+
+  @Test
+  void aSlotThatHasMovedIsTakenOverAndNothingIsReapedUntilThen() throws Exception {
+    Rot.fill(directory);
+    RocksEngine.setAside(directory, "then");
+    var self = new NodeId(1);
+    var moved = Topology.first(Ring.of(List.of(new RingMember(self, 0, 1, "", "")), 1))
+        .withSlots(new TreeMap<>(), new TreeMap<>(), new TreeSet<>(List.of(Rot.slot("k1"))));
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 2);
+      database.onRing(Ring.of(moved, Ring.empty()), self);
+      database.onSecond();
+      store.readOn(1);
+      assertThat(database.strays()).isPositive();
+      Rot.readAll(store);
+      assertThat(database.book().awaiting()).isZero();
+      assertThat(database.salvage().records()).isEqualTo(Rot.KEYS);
+      assertThat(database.strays()).isZero();
     }
   }
 
