@@ -70,6 +70,8 @@ final class SlotRun {
     }
     return switch (step) {
       case SlotStep.Fill fill -> throw new IllegalArgumentException("a step for a run on records");
+      // The new mark would end the salvage of the slot before its records and hints are read.
+      case SlotStep.Gain gain when database.book().awaitsSalvage(gain.slot()) -> SlotStep.UNREAD;
       case SlotStep.Gain gain -> {
         var now = wholeness(gain.slot());
         var then = gain.apply(now, database.incarnation().era());

@@ -181,6 +181,22 @@ class SalvageTest {
   }
 
   @Test
+  void aMoveDoesNotEndTheSalvageOfItsSlot() throws Exception {
+    var values = Rot.fill(directory);
+    RocksEngine.setAside(directory, "then");
+    var gains = List.of(new SlotStep.Gain(Rot.slot("k1"), false, 5), new SlotStep.Gain(Rot.slot("k2"), true, 5));
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 2);
+      database.onSecond();
+      gains.forEach(gain -> Scratch.one(store, gain));
+      Rot.readAll(store);
+      assertThat(Scratch.read(store, "k1")).isEqualTo(values[1]);
+      assertThat(Scratch.read(store, "k2")).isEqualTo(values[2]);
+      gains.forEach(gain -> assertThat(Scratch.one(store, gain)).isEqualTo(new StoreAnswer.Confirmed(true)));
+    }
+  }
+
+  @Test
   void whatWasRemovedBeforeItWasReadIsDoneWithout() throws Exception {
     Rot.fill(directory);
     var aside = RocksEngine.setAside(directory, "then");
