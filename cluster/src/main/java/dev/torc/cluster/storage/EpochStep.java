@@ -1,6 +1,7 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import java.util.ArrayList;
@@ -76,16 +77,24 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
       case LoanStep.Return any -> false;
       case OnKey onKey -> ring.since(onKey.key().slot()) > epochOf(step);
       case Look look -> ring.since(look.key().slot()) > epochOf(step);
+      case FetchPage page -> ring.since(page.key().slot()) > epochOf(step);
+      case FetchRange range -> ring.since(range.key().slot()) > epochOf(step);
+      case SumElements sum -> ring.since(sum.key().slot()) > epochOf(step);
+      case Scan scan -> scan.ranges().stream().anyMatch(range -> hasMoved(range, epochOf(step), ring));
       case HintStep.Keep hint -> isForFormerOwner(hint, epochOf(step), ring);
       case HintStep.PutKept hint -> isForFormerOwner(hint, epochOf(step), ring);
       case ReapStep reap -> ring.since(reap.key().slot()) > epochOf(step);
       case SlotStep.OnSlot onSlot -> ring.since(onSlot.slot()) > epochOf(step);
-      case SlotStep.Records listing -> IntStream.rangeClosed(listing.range().from(), listing.range().to())
-          .anyMatch(slot -> ring.since(slot) > epochOf(step));
+      case SlotStep.Records listing -> hasMoved(listing.range(), epochOf(step), ring);
       case TreeStep.Compare compare -> compare.isWithinSlots() && compare.nodes().stream()
           .anyMatch(shown -> ring.since(TreeNodes.firstSlot(shown.node())) > epochOf(step));
       default -> false;
     };
+  }
+
+  private static boolean hasMoved(SlotRange slots, long epoch, Ring ring) {
+    return ring.epoch() > epoch
+        && IntStream.rangeClosed(slots.from(), slots.to()).anyMatch(slot -> ring.since(slot) > epoch);
   }
 
   /** Reaping waits only for hints that are for replicas. So one for a former replica could outlive a tombstone. */

@@ -15,9 +15,11 @@ import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Moved;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -69,6 +71,9 @@ public abstract class MoveContract extends SlotContract {
     var range = new SlotRange(SLOT - 1, SLOT);
     for (var step : List.of(fetch("a"),
         new StoreStep.Merge(key("a"), StoredRecord.EMPTY),
+        new StoreStep.FetchPage(key("a"), new Selected.Page(ValueType.SET, 0, 10)),
+        new StoreStep.FetchRange(key("a"), Selected.Range.count(ValueType.SET)),
+        new StoreStep.Scan(0, List.of(range), from, 10),
         new SlotStep.Records(range, from, 100),
         new ReapStep.Inspect(key("a"), 0, 0), new SlotStep.IsReady(SLOT, 1))) {
       assertThat(one(store, step)).as("%s", step).isEqualTo(new Moved(2));

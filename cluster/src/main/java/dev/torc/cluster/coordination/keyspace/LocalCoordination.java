@@ -53,6 +53,13 @@ public final class LocalCoordination extends Coordination {
   }
 
   @Override
+  public void onMoved(NodeId replica, EventContext context) {
+    keys.clear();
+    choosesAgain(context);
+    start(context);
+  }
+
+  @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
     finish(new Outcome.Refused(Reason.BUSY, "the queue of this node's store is full"), context);
   }

@@ -66,6 +66,7 @@ public final class ScanCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     counts = counts == null ? context.requirements().replicaCounts(scan.pattern()) : counts;
+    choosesAgain(context);
     group = nextGroup(context.ring());
     if (group.isEmpty()) {
       from = ScanPoint.END;
@@ -118,6 +119,13 @@ public final class ScanCoordination extends Coordination {
     } else {
       finish(answers.tooFewAnswers(""), context);
     }
+  }
+
+  /** The group begins again among the new owners. */
+  @Override
+  public void onMoved(NodeId replica, EventContext context) {
+    context.dropCalls(this);
+    start(context);
   }
 
   /** The call may belong to a group that is complete. */
