@@ -86,7 +86,7 @@ final class ShardLink {
     steps.add(step);
     long valueBytes = step.valueBytes();
     bytes += valueBytes;
-    if (valueBytes > ValueSizes.ABOVE_BYTES && step instanceof StoreStep.OnKey large) {
+    if (valueBytes > ValueSizes.ABOVE_BYTES && EpochStep.within(step) instanceof StoreStep.OnKey large) {
       sizes.saw(large.key().bytes(), valueBytes);
     }
   }
