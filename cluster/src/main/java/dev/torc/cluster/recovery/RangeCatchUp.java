@@ -156,8 +156,8 @@ final class RangeCatchUp {
 
   /**
    * Whether a copied record is stored. A page has the keys of each N, so this node or the source may be no replica of
-   * one. In the first epoch nothing releases such a copy, and it outlives the tombstone of its key. Later,
-   * reaping waits for its release only if this node is a keeper of the key, or has got it in a move.
+   * one. In the first epoch nothing releases such a copy, and it outlives the tombstone of its key. Later, reaping
+   * waits for its release only if this node is a keeper of the key, or has got it in a move.
    */
   boolean keeps(Key key, NodeId source, TaskContext context) {
     boolean isReleasing = epoch > Topology.FIRST_EPOCH;
