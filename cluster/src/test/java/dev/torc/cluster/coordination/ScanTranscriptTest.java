@@ -8,6 +8,9 @@ import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -16,9 +19,12 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Level;
 import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +42,18 @@ class ScanTranscriptTest extends Transcript {
     says(stores(1, page(ScanPoint.END, 0, 2)));
     says(answers(2, page(ScanPoint.END, 1, 2)), reply(listed(ScanPoint.END, 0, 1, 2)));
     nothingIsOpen();
+  }
+
+  @Test
+  void aListedKeyStaysInThePageIfItsSlotMovesBeforeTheAnswerArrives() {
+    var single = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.of(1), Optional.empty());
+    var policies = PolicyTable.EMPTY.with(KEY.bytes(), Optional.of(single));
+    coordinator = coordinator(ringWhereSelfIs(0), 100, B, C, D, E);
+    coordinator.onPolicies(new Requirements(Level.SLOPPY, Level.SLOPPY, TIMEOUT, () -> policies));
+    ask(new Request.Scan(0, List.of(new SlotRange(KEY.slot(), KEY.slot())), ScanPoint.START, 10));
+    coordinator.onRing(ringWhereSelfIs(-1), now);
+    stores(1, new StoreAnswer.Page(List.of(KEY), ScanPoint.END));
+    says(answers(2, page(ScanPoint.END)), reply(new Outcome.Listed(List.of(KEY), ScanPoint.END)));
   }
 
   @Test

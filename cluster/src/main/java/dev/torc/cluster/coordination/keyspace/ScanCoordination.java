@@ -44,6 +44,8 @@ public final class ScanCoordination extends Coordination {
   private ScanPoint groupEnd = ScanPoint.END;
   private ScanPoint reached;
   private List<Integer> counts;
+  /** The ring that has chosen the replicas of the group. A move may end while their answers are on the way. */
+  private Ring chosenBy;
   private ScanQuorums answers;
   private List<SlotRange> group = List.of();
   private List<Key> page = new ArrayList<>();
@@ -67,14 +69,15 @@ public final class ScanCoordination extends Coordination {
   public void start(EventContext context) {
     counts = counts == null ? context.requirements().replicaCounts(scan.pattern()) : counts;
     choosesAgain(context);
-    group = nextGroup(context.ring());
+    chosenBy = context.ring();
+    group = nextGroup(chosenBy);
     if (group.isEmpty()) {
       from = ScanPoint.END;
       conclude(context);
       return;
     }
     groups++;
-    answers = new ScanQuorums(replicaSets(context.ring()), scan.level(), context);
+    answers = new ScanQuorums(replicaSets(chosenBy), scan.level(), context);
     page = new ArrayList<>();
     reached = groupEnd;
     var refusal = answers.unreachable();
@@ -105,8 +108,8 @@ public final class ScanCoordination extends Coordination {
   }
 
   /** A replica for a greater N may have a copy that a move has left behind. */
-  private static boolean holds(NodeId replica, Key key, EventContext context) {
-    return context.ring().preferenceList(key.slot(), context.requirements().replicas(key)).contains(replica);
+  private boolean holds(NodeId replica, Key key, EventContext context) {
+    return chosenBy.preferenceList(key.slot(), context.requirements().replicas(key)).contains(replica);
   }
 
   @Override
