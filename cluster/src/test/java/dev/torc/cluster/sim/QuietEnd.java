@@ -206,13 +206,16 @@ public final class QuietEnd {
 
   /**
    * Anti-entropy never ends, but each single comparison does. Between distant nodes the periodic requests overlap, so
-   * the network is short while this waits for a moment without any.
+   * the network is short while this waits for a moment without any. Among many nodes, some message is always delayed.
+   * So the second half of the wait has no long delays either.
    */
   private void checkNothingIsOpen() {
     cluster.network().ignoreDistances(true);
     for (int i = 0; i < COMPARISON_MILLIS && cluster.nodes().stream().anyMatch(QuietEnd::isBusy); i++) {
+      cluster.network().ignoreTail(i >= COMPARISON_MILLIS / 2);
       pass(1);
     }
+    cluster.network().ignoreTail(false);
     cluster.network().ignoreDistances(false);
     cluster.clients().checkAllAnswered();
     for (var node : cluster.nodes()) {

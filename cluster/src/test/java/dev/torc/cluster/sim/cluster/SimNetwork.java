@@ -57,6 +57,7 @@ public final class SimNetwork {
   private double tail;
   private ToLongFunction<Envelope> hiddenMillis = envelope -> 0;
   private boolean ignoresDistances;
+  private boolean ignoresTail;
   private int withoutDatagrams = -1;
 
   SimNetwork(SimCluster cluster, SimConfig config) {
@@ -107,6 +108,11 @@ public final class SimNetwork {
   /** While this is set, messages travel as between nodes without a distance. Pings keep theirs. */
   public void ignoreDistances(boolean ignores) {
     ignoresDistances = ignores;
+  }
+
+  /** While this is set, no message has one of the rare long delays. */
+  public void ignoreTail(boolean ignores) {
+    ignoresTail = ignores;
   }
 
   /** The delay in one direction; 0 if the nodes were given no distance. */
@@ -207,7 +213,8 @@ public final class SimNetwork {
   private void carry(Envelope envelope, int to, int bytes, long moreMillis) {
     var kernel = cluster.kernel();
     var wire = ignoresDistances ? null : wires[envelope.from()][to];
-    long lateMillis = moreMillis + (kernel.happens(tail) ? tailMillis() : wire == null ? kernel.between(1, 6) : 0);
+    boolean isInTail = !ignoresTail && kernel.happens(tail);
+    long lateMillis = moreMillis + (isInTail ? tailMillis() : wire == null ? kernel.between(1, 6) : 0);
     Runnable arrival = () -> arrive(envelope, to);
     if (wire == null) {
       kernel.after(lateMillis, arrival);
