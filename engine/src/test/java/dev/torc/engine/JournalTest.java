@@ -89,11 +89,11 @@ class JournalTest {
 
   private static List<SlotAnswer.Kept> everything(ReplicaStore store, Moment now) {
     var all = new ArrayList<SlotAnswer.Kept>();
-    for (var from = ScanPoint.START; !from.isEnd();) {
-      var listing = new SlotStep.Records(SlotRange.ALL.getFirst(), from, 1 << 20);
+    var listing = new SlotStep.Records(SlotRange.ALL.getFirst(), ScanPoint.START, 1 << 20);
+    while (!listing.from().isEnd()) {
       var page = (SlotAnswer.Records) store.perform(List.of(listing), now).getFirst();
       all.addAll(page.records());
-      from = page.next();
+      listing = listing.following(page);
     }
     return all;
   }
