@@ -124,6 +124,7 @@ class BackupTest {
     cluster.close();
   }
 
+  // .ci/long also runs: #itFoundsAClusterOfAnySize tests.full=true
   static IntStream sizes() {
     return TestSize.of(IntStream.of(1), IntStream.of(1, 3, 5));
   }

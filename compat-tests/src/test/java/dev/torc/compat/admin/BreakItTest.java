@@ -3,7 +3,6 @@ package dev.torc.compat.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
@@ -17,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The demonstrations in README.md and docs/operate/failures.md print what they say. */
 @Tag("long")
@@ -25,12 +24,8 @@ class BreakItTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final String SHOWN = "#> ";
 
-  static List<String> pages() {
-    return TestSize.of(List.of("README.md"), List.of("README.md", "docs/operate/failures.md"));
-  }
-
   @ParameterizedTest
-  @MethodSource("pages")
+  @ValueSource(strings = {"README.md", "docs/operate/failures.md"})
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theClusterIsBrokenAndRepairedAsItSays(String page) throws IOException {
     assumeRoot();

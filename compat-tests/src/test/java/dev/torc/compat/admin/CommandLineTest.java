@@ -85,6 +85,7 @@ class CommandLineTest {
     assertRefused(Torc.run("status", "--port", Integer.toString(Ports.base(1))), "no answer from 127.0.0.1:");
   }
 
+  // .ci/long also runs: #everyCommandHelps tests.full=true
   static List<String> commands() {
     return TestSize.of(List.of("server", ""), List.of("up", "down", "status", "partition", "heal", "server", ""));
   }

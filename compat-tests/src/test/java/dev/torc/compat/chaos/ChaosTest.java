@@ -61,6 +61,7 @@ class ChaosTest {
     }
   }
 
+  // .ci/long also runs: chaos.seed=20261131
   static LongStream seeds() {
     String text = System.getProperty("chaos.seed", TestSize.of("", "drawn"));
     if (!text.isEmpty() && !text.equals("drawn")) {

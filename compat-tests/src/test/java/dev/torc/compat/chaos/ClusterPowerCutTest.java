@@ -70,6 +70,7 @@ class ClusterPowerCutTest {
     }
   }
 
+  // .ci/long also runs: tests.full=true
   static Stream<List<Tear>> tears() {
     var mixed = Stream.of(List.of(Tear.HOLES, Tear.ZEROS, Tear.ZEROS));
     return TestSize.of(mixed, Stream.of(Tear.values()).map(tear -> List.of(tear, tear, tear)));

@@ -36,7 +36,7 @@ class ExtremeCommandsTest {
   private static final int FIRST = Integer.getInteger("extreme.first", 1);
   private static final int NODES = Integer.getInteger("extreme.nodes", 1);
   private static final String ONLY = System.getProperty("extreme.only", ".*");
-  /** The short size has one of so many commands. */
+  /** The short size has one of so many commands. The first seed chooses them. */
   private static final int SHARE = 8;
   private static final long MOST_WAIT_MILLIS = 1_000;
 
@@ -73,7 +73,7 @@ class ExtremeCommandsTest {
       assertThat(all).hasSameSizeAs(CommandTable.withSubcommands());
       return all.stream().filter(command -> command.name().matches(ONLY))
           .filter(command -> SEEDS > 0
-              || Math.floorMod(command.name().hashCode(), SHARE) == 0)
+              || Math.floorMod(command.name().hashCode(), SHARE) == (FIRST - 1) % SHARE)
           .toList();
     }
   }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class LargeDataUpkeepTest {
   private static final String SHAPES = System.getProperty("memory.shape",
       TestSize.of("one-hash", "slot-string|one-(hash|stream|zset)|few-list"));
+  // .ci/long also runs: memory.shape=one-hash
   private static final boolean IS_SAMPLE = !TestSize.IS_FULL && System.getProperty("memory.shape") == null;
   private static final String[] SETTINGS = {"gossip.interval=250ms", "gossip.down-after=2s", "antientropy.interval=2s",
       "antientropy.max-bytes-per-second=1GiB", "topology.max-bytes-per-second=1GiB"};

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Program;
 import java.io.IOException;
@@ -75,10 +76,16 @@ class RedisSuiteTest {
     pass(unit, cluster, "--skiptest", MOVED_ELEMENTS);
   }
 
-  /** The files with tests that send thousands of commands one by one. */
+  /**
+   * The files with tests that send thousands of commands one by one. The short size has one of them, which
+   * {@code -Dredis.seed} chooses.
+   */
   static Stream<String> slowUnits() {
-    return Stream.of("type/string", "type/hash", "type/set", "type/zset", "type/list", "type/list-2", "type/list-3",
-        "type/stream", "hyperloglog", "geo", "scan", "scripting").filter(unit -> unit.matches(UNITS));
+    var units = List.of("scripting", "type/string", "type/hash", "type/set", "type/zset", "type/list", "type/list-2",
+        "type/list-3", "type/stream", "hyperloglog", "geo", "scan");
+    return TestSize.IS_FULL || System.getProperty("redis.units") != null
+        ? units.stream().filter(unit -> unit.matches(UNITS))
+        : Stream.of(units.get(Integer.getInteger("redis.seed", 0) % units.size()));
   }
 
   @ParameterizedTest

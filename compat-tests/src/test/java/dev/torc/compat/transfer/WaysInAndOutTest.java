@@ -104,6 +104,7 @@ class WaysInAndOutTest {
     compareWriteAndCompare("after the import");
   }
 
+  // .ci/long also runs: #eachWay.* ways=FOLLOW,REPLACE_DISK,MOVE_SLOTS
   private List<Way> ways() {
     var chosen = System.getProperty("ways", TestSize.of("EXPORT,IMPORT_BACKUP,RESTORE", ""));
     var all = new ArrayList<>(List.of(Way.values()));

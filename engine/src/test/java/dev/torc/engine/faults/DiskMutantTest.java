@@ -33,6 +33,7 @@ class DiskMutantTest extends DiskFaultsLauncher {
     }
   }
 
+  // .ci/long also runs: tests.full=true
   /** The first four are one for each rule. {@code -Ddisk.mutants} is a pattern for their names. */
   static Stream<DiskMutant> mutants() {
     return Stream.of(DiskMutant.values()).filter(it -> it.name().matches(System.getProperty("disk.mutants", ".*")))
