@@ -28,6 +28,7 @@
     <module>client-shaded</module>
     <module>junit-shaded</module>
     <module>compat-tests</module>
+    <module>.ci/beside</module>
   </modules>
 
   <properties>
@@ -45,6 +46,11 @@
     <tests.full>false</tests.full>
     <!-- Most test processes run too briefly for Java's second compiler to help. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+
+    <!-- Whether .ci/beside checks the format and runs the tests of the core. With -pl, each module does that itself. -->
+    <beside.active>${session.request.selectedProjects.empty}</beside.active>
+    <!-- A profile that sets beside.active to false sets this to true. -->
+    <beside.skip>false</beside.skip>
 
     <!-- With none, only the Debian package for amd64 is built, without an archive of classes. -->
     <other-packages.phase>package</other-packages.phase>
@@ -476,6 +482,7 @@
         <configuration>
           <configFile>${maven.multiModuleProjectDirectory}/.ci/java-format.xml</configFile>
           <lineEnding>LF</lineEnding>
+          <skipJavaFormatting>${beside.active}</skipJavaFormatting>
           <skipXmlFormatting>true</skipXmlFormatting>
           <skipHtmlFormatting>true</skipHtmlFormatting>
           <skipCssFormatting>true</skipCssFormatting>
@@ -509,6 +516,8 @@
         <other-packages.phase>none</other-packages.phase>
         <licences.phase>package</licences.phase>
         <library.skip>true</library.skip>
+        <beside.active>false</beside.active>
+        <beside.skip>true</beside.skip>
       </properties>
     </profile>
     <profile>
@@ -571,6 +580,8 @@
       <properties>
         <tests.excluded>nothing</tests.excluded>
         <other-packages.phase>package</other-packages.phase>
+        <beside.active>false</beside.active>
+        <beside.skip>true</beside.skip>
       </properties>
     </profile>
     <profile>
@@ -631,13 +642,46 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Psystem,long verify: all tests in their full sizes. It takes hours, so .ci/long runs it in parts. -->
+      <!-- mvn -Psystem,long verify: all tests in their full sizes. It takes hours, so .ci/long PART runs a part of it. -->
       <id>long</id>
       <properties>
         <tests.excluded>nothing</tests.excluded>
         <other-packages.phase>package</other-packages.phase>
         <tests.full>true</tests.full>
+        <beside.active>false</beside.active>
+        <beside.skip>true</beside.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- .ci/long builds once, and then starts JUnit without Maven. It needs the class path of each module. -->
+      <id>launcher</id>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-console</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>test-class-path</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>build-classpath</goal>
+                </goals>
+                <configuration>
+                  <outputFile>${project.build.directory}/test-class-path</outputFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- mvn -Pwarnings clean test-compile: prints Error Prone's warnings too. They are for files that a change adds. -->
@@ -652,6 +696,8 @@
       <id>fix</id>
       <properties>
         <format.goal>format</format.goal>
+        <beside.active>false</beside.active>
+        <beside.skip>true</beside.skip>
       </properties>
     </profile>
   </profiles>

@@ -84,7 +84,7 @@ install_for_system_tests() {
 
 # A test that CI skips proves nothing.
 check_none_skipped() {
-  if grep -B 1 -h '<skipped' ./*/target/surefire-reports/TEST-*.xml >&2; then
+  if grep -r -B 1 -h --include='TEST-*.xml' '<skipped' ./*/target/surefire-reports .ci/beside >&2; then
     echo "$0: the tests above were skipped, which is not allowed in CI" >&2
     return 1
   fi
@@ -103,5 +103,9 @@ install_for_build() {
 
 # The checks and the table at the end read the reports of this run only.
 remove_reports() {
-  rm -rf ./*/target/{surefire-reports,test-times.txt}
+  rm -rf {.,.ci/beside}/*/target/{surefire-reports,test-times.txt}
+}
+
+fuzz_targets() {
+  sed -n 's/^  \([A-Z][A-Z0-9_]*\)[,;]$/\L\1/p' compat-tests/src/test/java/dev/torc/compat/fuzz/FuzzTarget.java
 }

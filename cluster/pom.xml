@@ -39,6 +39,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <skip>${beside.active}</skip>
           <properties>
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled = true

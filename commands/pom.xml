@@ -23,6 +23,12 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <skip>${beside.active}</skip>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- The simulation and compat-tests use the keyspace in memory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

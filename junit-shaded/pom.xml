@@ -84,8 +84,8 @@
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.repository>${settings.localRepository}</maven.repository>
-            <!-- Above the ports of the tests of other modules. -->
-            <torc.test.ports>30100-31999</torc.test.ports>
+            <!-- The tests of other modules use none of these ports. -->
+            <torc.test.ports>30100-31699</torc.test.ports>
             <torc.version>${project.version}</torc.version>
           </systemPropertyVariables>
         </configuration>

@@ -80,8 +80,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- Above the ports of the tests of other modules. -->
-            <torc.test.ports>30100-31999</torc.test.ports>
+            <!-- The tests of other modules use none of these ports. -->
+            <torc.test.ports>30100-31699</torc.test.ports>
           </systemPropertyVariables>
         </configuration>
         <executions>

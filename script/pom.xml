@@ -15,4 +15,14 @@
       <artifactId>torc-protocol</artifactId>
     </dependency>
   </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <skip>${beside.active}</skip>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,0 +1,63 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.torc</groupId>
+    <artifactId>torc-beside</artifactId>
+    <version>${revision}</version>
+  </parent>
+  <artifactId>torc-beside-commands</artifactId>
+  <packaging>pom</packaging>
+  <name>Torc: beside-commands</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-commands</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>protocol</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <workingDirectory>${checkout}/protocol</workingDirectory>
+              <classesDirectory>${checkout}/protocol/target/classes</classesDirectory>
+              <testClassesDirectory>${checkout}/protocol/target/test-classes</testClassesDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>script</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <workingDirectory>${checkout}/script</workingDirectory>
+              <classesDirectory>${checkout}/script/target/classes</classesDirectory>
+              <testClassesDirectory>${checkout}/script/target/test-classes</testClassesDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>commands</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <workingDirectory>${checkout}/commands</workingDirectory>
+              <classesDirectory>${checkout}/commands/target/classes</classesDirectory>
+              <testClassesDirectory>${checkout}/commands/target/test-classes</testClassesDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
