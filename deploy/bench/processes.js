@@ -14,6 +14,7 @@ const CORES = status('self', 'Cpus_allowed_list').split(',').map(range => range.
   .flatMap(([first, last = first]) => Array.from({ length: last - first + 1 }, (_, i) => first + i));
 const children = new Set();
 let directory;
+let cleanUp;
 
 /** An error whose message is enough for the user. */
 class Failure extends Error {
@@ -21,6 +22,10 @@ class Failure extends Error {
     super(message);
     this.exitCode = exitCode;
   }
+}
+
+function refuse(what, value, allowed) {
+  throw new Failure(`${what} = ${value || '(none)'} is not allowed; allowed: ${allowed}`, 2);
 }
 
 /** A path in the directory of the run. */
@@ -115,6 +120,20 @@ async function attempt(part) {
   }
 }
 
+/** The first signal waits for this function. A second one ends the run at once. */
+function beforeInterruption(action) {
+  cleanUp = action;
+}
+
+async function onSignal(name) {
+  const action = cleanUp;
+  cleanUp = undefined;
+  if (action) {
+    await attempt(action);
+  }
+  process.exit(128 + os.constants.signals[name]);
+}
+
 process.on('exit', () => {
   children.forEach(child => child.kill('SIGKILL'));
   if (directory) {
@@ -123,9 +142,9 @@ process.on('exit', () => {
     fs.rmSync(directory, { recursive: true, force: true, maxRetries: 10 });
   }
 });
-['SIGHUP', 'SIGINT', 'SIGTERM'].forEach(name => process.on(name, () => process.exit(128 + os.constants.signals[name])));
+['SIGHUP', 'SIGINT', 'SIGTERM'].forEach(name => process.on(name, onSignal));
 
 module.exports = {
-  CHECKOUT, CORES, Failure, attempt, awaitCalm, background, cpuMicros, isInstalled, isOurs, memoryMib, nodePids,
-  nowSeconds, output, sleep, sum, until, work,
+  CHECKOUT, CORES, Failure, attempt, awaitCalm, background, beforeInterruption, cpuMicros, isInstalled, isOurs,
+  memoryMib, nodePids, nowSeconds, output, refuse, sleep, sum, until, work,
 };

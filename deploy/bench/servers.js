@@ -39,10 +39,16 @@ const ask = (port, ...command) => output(['redis-cli', '-h', hostOf(port), '-p',
 const get = (port, route) => fetch(`http://${hostOf(port)}:${port + HTTP_ABOVE}${route}`);
 const isHealthy = async port => (await get(port, '/health')).ok;
 
+const sumOfSeries = (text, name) =>
+  [...text.matchAll(new RegExp(`^${name}(?:{.*})? (\\S+)$`, 'gm'))].reduce((sum, line) => sum + +line[1], 0);
+
 /** The sum of all series of a metric of a node. */
-async function metric(port, name) {
-  const text = await (await get(port, '/metrics')).text();
-  return [...text.matchAll(new RegExp(`^${name}(?:{.*})? (\\S+)$`, 'gm'))].reduce((sum, line) => sum + +line[1], 0);
+const metric = async (port, name) => sumOfSeries(await (await get(port, '/metrics')).text(), name);
+
+/** Several metrics of one moment. One that the node does not return is NaN. */
+async function metrics(port, names) {
+  const text = await get(port, '/metrics').then(answer => answer.text()).catch(() => '');
+  return names.map(name => text.includes(name) ? sumOfSeries(text, name) : NaN);
 }
 
 /** Builds Torc if necessary, and prints what the figures depend on. */
@@ -139,8 +145,8 @@ async function start(name, options, { torc = [], redis = () => [], kvrocks = [] 
   }
 }
 
-/** Prints the heading and starts the servers of --servers. A default server is left out if its program is missing. */
-async function startAll(options, flags) {
+/** The names of --servers. A default server is left out if its program is missing. */
+function installedServers(options) {
   const names = [...new Set(options.servers)];
   names.forEach(name => scriptOf(name, options));
   const missing = names.filter(name => PROGRAMS[name] && !isInstalled(PROGRAMS[name]));
@@ -151,15 +157,21 @@ async function startAll(options, flags) {
     }
     console.error(`${name} is left out: ${problem}`);
   }
+  return names.filter(name => !missing.includes(name));
+}
+
+/** Prints the heading and starts the servers of --servers. */
+async function startAll(options, flags) {
+  const names = installedServers(options);
   await printHeading(options);
   const servers = [];
-  for (const name of names.filter(each => !missing.includes(each))) {
+  for (const name of names) {
     servers.push(await start(name, options, flags));
   }
   return servers;
 }
 
 module.exports = {
-  PATIENT, PROGRAMS, REAPED, SERVERS, TLS_ABOVE, TORC, ask, freePorts, isHealthy, metric, printHeading, scriptOf,
-  start, startAll, words,
+  PATIENT, PROGRAMS, REAPED, SERVERS, TLS_ABOVE, TORC, ask, freePorts, installedServers, isHealthy, metric,
+  metrics, printHeading, scriptOf, start, startAll, words,
 };
