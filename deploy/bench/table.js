@@ -10,7 +10,7 @@ function median(numbers) {
 /** Small figures have two decimals, and small times three. A count has none. */
 function format(column, value) {
   const size = Math.abs(value);
-  const isCount = /^(errors|pauses|requests|keys|records|jobs )/.test(column);
+  const isCount = /^(errors|pauses|requests|keys|records|jobs |wrong|checked|undecided|overdue|tombstones$)/.test(column);
   const digits = isCount || size >= 100 ? 0 : size >= 10 ? 1 : size >= 1 || !/(^| )m?s$/.test(column) ? 2 : 3;
   return Number.isFinite(value)
     ? value.toLocaleString('en-US', { minimumFractionDigits: digits, maximumFractionDigits: digits })
