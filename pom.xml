@@ -570,6 +570,19 @@
       </build>
     </profile>
     <profile>
+      <!-- In the directory of a module, Maven does not build .ci/beside. -->
+      <id>inside-a-module</id>
+      <activation>
+        <file>
+          <exists>${user.dir}/src/test/java</exists>
+        </file>
+      </activation>
+      <properties>
+        <beside.active>false</beside.active>
+        <beside.skip>true</beside.skip>
+      </properties>
+    </profile>
+    <profile>
       <!-- A class that -Dtest names runs whole. -->
       <id>named-tests</id>
       <activation>
