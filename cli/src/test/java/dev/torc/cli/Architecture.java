@@ -72,7 +72,7 @@ record Architecture(String root) {
               List.of("commit.level", "commit.route"), List.of("commit.executor"),
               List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
                   "commit.ordered"),
-              List.of("coordination"))),
+              List.of("coordination"), List.of("tasks"))),
       Map.entry("verticles",
           List.of(List.of("time"), List.of("transfer"), List.of("config.file"), List.of("config.memory"),
               List.of("security"), List.of("config"),
@@ -190,7 +190,7 @@ record Architecture(String root) {
 
   ArchRule theClusterHasKnownPackages() {
     return classes().that().resideInAPackage(below("cluster")).and().doNotHaveSimpleName("package-info")
-        .and().resideOutsideOfPackage(below("cluster.path"))
+        .and().resideOutsideOfPackages(below("cluster.path"), below("cluster.tasks"))
         .should().resideInAnyPackage(rooms(Stream.concat(FEATURES.stream(), GROUND.stream()).toList()));
   }
 

@@ -269,7 +269,7 @@ public final class TorcNode {
             fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
     var instances = new DeploymentOptions().setInstances(config.loops().eventLoops());
-    var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(NodeTasks.of(state, interpreter,
+    var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(ServerTasks.of(state, interpreter,
         generation -> listener.onOutlived(generation, state.view().members()))));
     var loops = new ArrayList<LoopVerticle>();
     long latestNanos = SystemClock.nanos() + (opened.isMember ? MEETING_NANOS : 0);
