@@ -13,6 +13,7 @@ import dev.torc.cluster.coordination.operation.HeldValues;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
+import dev.torc.cluster.coordination.operation.WriteOrder;
 import dev.torc.cluster.coordination.read.CoalescedReads;
 import dev.torc.cluster.coordination.write.BorrowedWrites;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
@@ -87,6 +88,7 @@ public final class Coordinator {
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
   final CoordinatorAffinity affinity = new CoordinatorAffinity();
+  final WriteOrder writeOrder = new WriteOrder();
   final CoalescedReads reads = new CoalescedReads();
   final CoalescedWrites writes = new CoalescedWrites();
   final TreeSet<NodeId> live = new TreeSet<>();

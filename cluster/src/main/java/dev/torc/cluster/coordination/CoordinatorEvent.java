@@ -9,6 +9,7 @@ import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
+import dev.torc.cluster.coordination.operation.WriteOrder;
 import dev.torc.cluster.coordination.write.ForwardCoordination;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
@@ -350,6 +351,11 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public CoordinatorAffinity affinity() {
     return coordinator.affinity;
+  }
+
+  @Override
+  public WriteOrder writeOrder() {
+    return coordinator.writeOrder;
   }
 
   @Override

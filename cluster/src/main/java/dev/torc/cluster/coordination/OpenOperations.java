@@ -81,7 +81,9 @@ final class OpenOperations {
   }
 
   void end(Coordination operation, Moment now) {
-    operations.remove(operation.id());
+    if (operations.remove(operation.id()) != null) {
+      operation.onClosed();
+    }
     dropCalls(operation, now);
   }
 

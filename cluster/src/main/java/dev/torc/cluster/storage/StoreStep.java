@@ -548,7 +548,7 @@ public sealed interface StoreStep
    * writes that the other replicas held.
    *
    * @param behindHlc the rank of the latest write that the other replicas held before it
-   * @param isSkipped whether a batch or a read has removed it while it was hidden. Then it is made again all the same
+   * @param isSkipped whether it is made again although a batch, a read or a hidden write has removed it
    */
   record Hidden(Dot dot, long behindHlc, boolean isSkipped) {
     public Hidden(Dot dot, long behindHlc) {

@@ -121,6 +121,9 @@ public abstract class Coordination {
   /** Comes before the answer to a merge, if the replica has lost synced writes of the slot. */
   public void onLostSynced(NodeId replica) {}
 
+  /** The last event, whatever has ended the operation. */
+  public void onClosed() {}
+
   /** An answer is later than expected. */
   public void onLate(EventContext context) {}
 

@@ -84,6 +84,8 @@ public interface EventContext {
   /** Which replicas coordinate the open writes of this node's clients. */
   CoordinatorAffinity affinity();
 
+  WriteOrder writeOrder();
+
   /** Has the node's store perform the step. The node may be this one. The answer goes to the operation. */
   void ask(Coordination operation, NodeId replica, StoreStep step);
 

@@ -7,6 +7,7 @@ import dev.torc.cluster.coordination.operation.Quorum;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.WriteOrder;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
@@ -54,7 +55,9 @@ import java.util.Optional;
  *
  * <p>
  * Another client may have replaced the write in this store by then. Its value must then be above the older one, and at
- * a quorum too. Otherwise reads would still return the older value after this write was acknowledged.
+ * a quorum too. Otherwise reads would still return the older value after this write was acknowledged. If that value is
+ * hidden too, its coordinator may never learn of it. So a blind write is made again. It waits instead for a later write
+ * of this coordinator, which may be of the same client ({@link WriteOrder}).
  *
  * <p>
  * <b>A batch</b> may have read the write and superseded it. A second write would then apply it twice. So for a key that
@@ -101,6 +104,7 @@ public final class WriteCoordination extends Coordination {
    */
   private PreferenceList counting;
   private WriteReplication replication;
+  private WriteOrder.Place place;
   private Phase phase = Phase.PUTTING;
   /** Whether the record goes to other owners than those of the beginning. */
   private boolean hasMoved;
@@ -171,6 +175,7 @@ public final class WriteCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
+    place = context.writeOrder().enter(write.key());
     long live = 0;
     for (int i = 0; i < counting.size(); i++) {
       live |= context.isLive(counting.nodes().get(i)) ? 1L << i : 0;
@@ -187,6 +192,13 @@ public final class WriteCoordination extends Coordination {
       context.ask(this, context.self(), new StoreStep.Fetch(write.key(), 0));
     } else {
       put(context);
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    if (place != null) {
+      place.leave();
     }
   }
 
@@ -427,13 +439,21 @@ public final class WriteCoordination extends Coordination {
         && latest.dot().actor() == before.actor();
     if (wasDropped || latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
         && Hlc.millis(latest.rank()) > context.now().wallMillis()) {
-      put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), true)), context);
-    } else if (hasBatch || isOnly || latest.rank() > before.rank()) {
+      putAboveSuccessor(context);
+    } else if (hasBatch || isOnly || latest.rank() > before.rank()
+        || place.isOvertaken(write.level(), replication.holders())) {
       replicate(present, context);
+    } else if (place.isLast() && write.causality().context().isEmpty() && !write.content().isCollection()
+        && present.siblings().stream().noneMatch(it -> it.content().isCount() || it.content().isCollection())) {
+      putAboveSuccessor(context);
     } else {
       phase = Phase.REPLACED;
       context.lateAfter(this, hedgeMillis(replicas.nodes(), 0, context));
     }
+  }
+
+  private void putAboveSuccessor(EventContext context) {
+    put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), true)), context);
   }
 
   private static void announce(StoreAnswer.Stored stored, EventContext context) {
@@ -544,6 +564,8 @@ public final class WriteCoordination extends Coordination {
       replied = switch (replication.quorum().verdict()) {
         case PENDING -> false;
         case REACHED -> {
+          // An increment is never raised above an older value, so it answers for no other write.
+          place.onAcknowledged(write.level(), write.content().isIncrement() ? 0 : replication.holders());
           context.reply(this, write.content().isIncrement() ? counted(context) : written());
           yield true;
         }

@@ -95,14 +95,25 @@ class WriteTranscriptTest extends Transcript {
   }
 
   @Test
+  void aWriteIsMadeAgainIfAHiddenWriteOfAnotherCoordinatorHasReplacedIt() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    says(stores(4, held(then(MINE, "w", 9, HLC + 1))),
+        store(5, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC)
+            .above(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7, true))));
+  }
+
+  @Test
   void aWriteWaitsUntilTheOneThatReplacedItIsAboveTheOlderValue() {
     var hidden = then(MINE, "w", 9, HLC + 1);
     ask(write("v", Level.QUORUM));
     stores(1, stored(MINE));
     answers(2, merged(HLC + 7));
+    ask(write("w", Level.QUORUM));
     says(stores(4, held(hidden)));
-    says(afterMillis(LATE + 8), store(5, putAbove(HLC + 7)));
-    says(stores(5, held(hidden)));
+    says(afterMillis(LATE + 8), store(7, putAbove(HLC + 7)));
+    says(stores(7, held(hidden)));
     assertThat(timeOut()).contains(reply(new Outcome.Uncertain(
         "an older value with a later time hides the write, and the write was not repeated in 1000 ms")));
     nothingIsOpen();
