@@ -36,6 +36,8 @@ public final class RepairCoordination extends Coordination {
 
   /** A replica that is silent for so long, beyond its round trip, is left out, if two others answer. */
   private static final long SILENT_MILLIS = 250;
+  /** The replicas are judged so often in that time. */
+  private static final int CHECKS = 16;
   private static final int MOST_RANGES = 512;
   private static final long MOST_BYTES = 16 << 20;
 
@@ -96,10 +98,12 @@ public final class RepairCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
-    chosen.forEach(node -> heard.put(node, context.now().steadyMillis()));
+    // A replica that can be left out has often been silent since the vote. Requests do not wait for it a second time.
+    chosen.forEach(node -> heard.put(node,
+        context.now().steadyMillis() - (chosen.size() > 2 ? context.silentMillis(node) : 0)));
     askAll(look(), context);
     if (!needsAll) {
-      context.lateAfter(this, SILENT_MILLIS);
+      context.lateAfter(this, SILENT_MILLIS / CHECKS);
     }
     goOn(context);
   }
@@ -169,7 +173,7 @@ public final class RepairCoordination extends Coordination {
   public void onLate(EventContext context) {
     long patienceMillis = (heard.size() > 2 ? SILENT_MILLIS : context.config().timeoutMillis() / 2)
         + ByteTime.millis(valueBytes + runningBytes);
-    context.lateAfter(this, SILENT_MILLIS / 4);
+    context.lateAfter(this, SILENT_MILLIS / CHECKS);
     heard.entrySet().stream().filter(it -> context.now().steadyMillis() - it.getValue() >= patienceMillis
         + context.estimates().roundTripMillis(it.getKey()))
         .map(Map.Entry::getKey)
