@@ -38,6 +38,8 @@ final class Recovery {
   private static final long ROUND_MILLIS = 2_000;
   private static final long FIRST_PAUSE_MILLIS = 50;
   private static final long LONGEST_PAUSE_MILLIS = 1_000;
+  /** A rival that receives nothing raises its ballot by one in each round. A preempted node gets so far ahead of it. */
+  private static final long SKIPPED_ROUNDS = 8;
 
   private final BatchHeader header;
   private final List<NodeId> replicas;
@@ -120,7 +122,7 @@ final class Recovery {
       if (answer instanceof BatchAnswer.Decided decided) {
         end(decided.verdict(), context);
       } else if (answer instanceof BatchAnswer.Preempted preempted) {
-        greatestBallot = Math.max(greatestBallot, preempted.ballot());
+        greatestBallot = Math.max(greatestBallot, preempted.ballot() + (SKIPPED_ROUNDS << Integer.SIZE));
         // The first round knows no ballot. The greater one may be of a process that has ended long ago.
         if (rounds == 1) {
           nextMillis = Math.min(nextMillis, context.now().steadyMillis() + networkMillis + 2 * FIRST_PAUSE_MILLIS);
