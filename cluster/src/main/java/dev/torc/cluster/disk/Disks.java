@@ -19,6 +19,10 @@ public record Disks(List<Disk> all) {
   public static final int MAX_DISKS = 4;
 
   public Disks {
+    all = List.copyOf(all.size() > 1 ? merged(all) : all);
+  }
+
+  private static List<Disk> merged(List<Disk> all) {
     var byId = new TreeMap<Long, Disk>();
     all.forEach(disk -> byId.merge(disk.id(), disk, Disk::merge));
     var kept = new ArrayList<>(byId.values());
@@ -28,7 +32,7 @@ public record Disks(List<Disk> all) {
       var dropped = kept.remove(place);
       kept.set(place, kept.get(place).claiming(dropped.claimed()));
     }
-    all = List.copyOf(kept);
+    return kept;
   }
 
   public static Disks of(Disk disk) {

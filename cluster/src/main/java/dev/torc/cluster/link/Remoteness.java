@@ -2,6 +2,7 @@ package dev.torc.cluster.link;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.Ring;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,9 +27,11 @@ public final class Remoteness {
   /** Called about once a second. Returns the present step. */
   public int update(NodeId self, Ring ring, PeerEstimates estimates, Predicate<NodeId> isLive) {
     var times = new ArrayList<Long>();
-    for (int i = 0; i < Slot.COUNT && times.size() < MAX_SLOTS && !ring.isEmpty(); i++) {
+    // A node without slots, or without a majority, would search all slots in vain.
+    boolean hasAny = ring.preferenceLists().stream().anyMatch(replicas -> isServed(replicas, self, isLive));
+    for (int i = 0; i < Slot.COUNT && times.size() < MAX_SLOTS && hasAny; i++) {
       var replicas = ring.preferenceList(i * STRIDE % Slot.COUNT);
-      if (replicas.isOwner(self)) {
+      if (isServed(replicas, self, isLive)) {
         replicas.owned().nodes().stream().filter(isLive).map(estimates::distanceMicros).sorted()
             .skip(replicas.owners() / 2).findFirst().ifPresent(times::add);
       }
@@ -41,6 +44,10 @@ public final class Remoteness {
       }
     }
     return step;
+  }
+
+  private static boolean isServed(PreferenceList replicas, NodeId self, Predicate<NodeId> isLive) {
+    return replicas.isOwner(self) && replicas.owned().nodes().stream().filter(isLive).count() > replicas.owners() / 2;
   }
 
   /** The longest time that this step stands for. */

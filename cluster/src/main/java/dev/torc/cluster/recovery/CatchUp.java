@@ -156,7 +156,7 @@ public final class CatchUp implements BackgroundTask {
       int slot = (from + looked) % Slot.COUNT;
       var sources = mayBegin(slot, factors, context) ? sources(slot, factors, context) : null;
       if (sources == null) {
-        looked++;
+        looked += slots.nextLacking(slot + 1) - slot;
         continue;
       }
       int end = end(slot, sources, factors, context);
@@ -225,7 +225,7 @@ public final class CatchUp implements BackgroundTask {
     // A loss concerns all slots, so those that this node does not gain show it.
     if (lacking.since() > latestEra) {
       latestEra = lacking.since();
-      IntStream.range(0, Slot.COUNT).forEach(other -> noteLoss(other, factors, context));
+      slots.lackingSlots().forEach(other -> noteLoss(other, factors, context));
     }
     noteLoss(slot, factors, context);
     return !slots.awaitsSalvage(slot) && !isOpen(slot);

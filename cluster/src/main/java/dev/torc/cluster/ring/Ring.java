@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
  * Which nodes hold which slot. The ring is immutable and a pure function of its members and N. So nodes with the same
@@ -39,6 +40,7 @@ public final class Ring {
   private final Optional<Topology> topology;
   private final long epoch;
   private final PreferenceList[] lists = new PreferenceList[Slot.COUNT];
+  private final List<PreferenceList> distinctLists;
   private final TreeMap<NodeId, Integer> slotsAsFirst = new TreeMap<>();
   private final TreeMap<NodeId, List<SlotRange>> rangesOfFirst = new TreeMap<>();
 
@@ -65,7 +67,8 @@ public final class Ring {
         slotsAsFirst.merge(list.firstReplica(), end - slot, Integer::sum);
       }
     }
-    this.mostReplicas = shared.keySet().stream().mapToInt(PreferenceList::owners).reduce(replicas, Math::max);
+    this.distinctLists = List.copyOf(shared.keySet());
+    this.mostReplicas = distinctLists.stream().mapToInt(PreferenceList::owners).reduce(replicas, Math::max);
     for (var range : firstReplicaRanges()) {
       rangesOfFirst.computeIfAbsent(firstReplica(range.from()), firstReplica -> new ArrayList<>()).add(range);
     }
@@ -169,6 +172,11 @@ public final class Ring {
 
   public PositionTable table() {
     return table;
+  }
+
+  /** The lists of all slots, each once. */
+  public List<PreferenceList> preferenceLists() {
+    return distinctLists;
   }
 
   public PreferenceList preferenceList(int slot) {
@@ -280,12 +288,11 @@ public final class Ring {
    */
   public Set<NodeId> partners(NodeId node, int replicas) {
     var partners = new TreeSet<NodeId>();
-    for (int slot = 0; slot < Slot.COUNT; slot = endOfRun(slot)) {
-      var list = preferenceList(slot, replicas);
-      if (list.contains(node)) {
-        partners.addAll(list.nodes());
-      }
-    }
+    var all = replicas == 0
+        ? distinctLists.stream()
+        : IntStream.iterate(0, slot -> slot < Slot.COUNT, this::endOfRun)
+            .mapToObj(slot -> preferenceList(slot, replicas));
+    all.filter(list -> list.contains(node)).forEach(list -> partners.addAll(list.nodes()));
     return partners;
   }
 

@@ -196,7 +196,11 @@ public final class Upkeep {
 
   /** Whether the tasks need each tick of the loop. */
   public boolean isBusy(Moment now) {
-    return !openRequests.isEmpty() || tasks.stream().anyMatch(task -> task.isUrgent(now));
+    boolean isBusy = !openRequests.isEmpty();
+    for (int i = 0; i < tasks.size() && !isBusy; i++) {
+      isBusy = tasks.get(i).isUrgent(now);
+    }
+    return isBusy;
   }
 
   private void onDeadline(long id, Event event) {

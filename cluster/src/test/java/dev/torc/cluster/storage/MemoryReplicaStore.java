@@ -166,6 +166,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   }
 
   @Override
+  public int nextLacking(int from) {
+    return slots.nextLacking(from);
+  }
+
+  @Override
   public long gainedIn(int slot) {
     return slots.gainedIn(slot);
   }

@@ -19,8 +19,6 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /** The state of the slots of the store in memory. */
 final class MemorySlots implements SlotStates {
@@ -32,6 +30,8 @@ final class MemorySlots implements SlotStates {
   /** What an owner that stays still has to take from the others; null for a slot with nothing to take. */
   private final Wholeness[] wanted = new Wholeness[Slot.COUNT];
   private final BitSet accepted = new BitSet();
+  /** The slots that have had an entry in one of the arrays. */
+  private final BitSet touched = new BitSet();
   private int wantedSlots;
   private Wholeness others = Wholeness.WHOLE;
   private long notWhole;
@@ -47,6 +47,7 @@ final class MemorySlots implements SlotStates {
   }
 
   void losePromises(int slot, long era) {
+    touched.set(slot);
     slots[slot] = wholeness(slot).forget(era, true);
     count();
   }
@@ -55,7 +56,7 @@ final class MemorySlots implements SlotStates {
   SlotSet unconcerned() {
     return concerned == null
         ? SlotSet.NONE
-        : SlotSet.of(IntStream.range(0, Slot.COUNT).filter(slot -> slots[slot] == null).toArray());
+        : SlotSet.where(slot -> slots[slot] == null);
   }
 
   void miss(long era) {
@@ -64,19 +65,18 @@ final class MemorySlots implements SlotStates {
 
   private void change(UnaryOperator<Wholeness> then) {
     accepted.clear();
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      slots[slot] = slots[slot] == null ? null : then.apply(slots[slot]);
-    }
+    touched.stream().forEach(slot -> slots[slot] = slots[slot] == null ? null : then.apply(slots[slot]));
     if (concerned == null) {
       others = then.apply(others);
     } else {
+      concerned.forEach(touched::set);
       concerned.forEach(slot -> slots[slot] = slots[slot] == null ? then.apply(Wholeness.WHOLE) : slots[slot]);
     }
     count();
   }
 
   private void count() {
-    notWhole = Stream.of(slots).filter(slot -> slot != null && !slot.isWhole()).count();
+    notWhole = touched.stream().filter(slot -> slots[slot] != null && !slots[slot].isWhole()).count();
   }
 
   void clear() {
@@ -90,6 +90,7 @@ final class MemorySlots implements SlotStates {
     System.arraycopy(former.slots, 0, slots, 0, Slot.COUNT);
     storedGains.putAll(former.storedGains);
     gained.putAll(storedGains);
+    touched.or(former.touched);
     others = former.others;
     concerned = former.concerned;
     count();
@@ -107,6 +108,18 @@ final class MemorySlots implements SlotStates {
   }
 
   @Override
+  public int nextLacking(int from) {
+    if (!others.isWhole()) {
+      return SlotStates.super.nextLacking(from);
+    }
+    int slot = touched.nextSetBit(from);
+    while (slot >= 0 && lacking(slot).isWhole()) {
+      slot = touched.nextSetBit(slot + 1);
+    }
+    return slot < 0 ? Slot.COUNT : slot;
+  }
+
+  @Override
   public boolean isCatchingUp() { return !others.isWhole() || notWhole > 0 || wantedSlots > 0; }
 
   /** An owner that stays has nothing more to take if the move was called off. */
@@ -120,7 +133,7 @@ final class MemorySlots implements SlotStates {
 
   StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, int first, int last) {
     return StoreAnswer.CatchingUp
-        .ifAny(IntStream.rangeClosed(first, isCatchingUp() ? Math.min(last, Slot.COUNT - 1) : -1)
+        .ifAny(lackingSlots().filter(slot -> first <= slot && slot <= last)
             .filter(slot -> wholeness(slot).isCatchingUp() && MemoryReplicaStore.covers(ranges, slot))
             .mapToObj(this::wholeness), answer);
   }
@@ -183,11 +196,13 @@ final class MemorySlots implements SlotStates {
     accepted.clear(slot);
     notWhole += (now.isWhole() ? 0 : 1) - (slots[slot] == null || slots[slot].isWhole() ? 0 : 1);
     slots[slot] = now;
+    touched.set(slot);
   }
 
   private void want(int slot, Wholeness more) {
     wantedSlots += (more.isWhole() ? 0 : 1) - (wanted[slot] == null ? 0 : 1);
     wanted[slot] = more.isWhole() ? null : more;
+    touched.set(slot);
   }
 
   StoreAnswer complete(SlotStep.Complete complete) {

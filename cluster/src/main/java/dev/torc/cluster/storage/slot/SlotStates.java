@@ -1,6 +1,8 @@
 package dev.torc.cluster.storage.slot;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotSet;
+import java.util.stream.IntStream;
 
 /**
  * The state of a store's slots. Any thread may ask. The answer may be out of date: a slot that was whole a moment ago
@@ -47,12 +49,25 @@ public interface SlotStates {
 
   /** All slots that {@link #needsProof need proof}. */
   default SlotSet needingProof() {
-    return isCatchingUp() ? SlotSet.where(this::needsProof) : SlotSet.NONE;
+    return isCatchingUp() ? SlotSet.of(lackingSlots().filter(this::needsProof).toArray()) : SlotSet.NONE;
   }
 
   /** Whether the slot may lack acknowledged writes. */
   default boolean isCatchingUp(int slot) {
     return isCatchingUp() && wholeness(slot).isCatchingUp();
+  }
+
+  /** The first slot from this one on that lacks something; {@link Slot#COUNT} if there is none. */
+  default int nextLacking(int from) {
+    int slot = from;
+    while (slot < Slot.COUNT && lacking(slot).isWhole()) {
+      slot++;
+    }
+    return slot;
+  }
+
+  default IntStream lackingSlots() {
+    return IntStream.iterate(nextLacking(0), slot -> slot < Slot.COUNT, slot -> nextLacking(slot + 1));
   }
 
   /** Whether any slot lacks something. */
