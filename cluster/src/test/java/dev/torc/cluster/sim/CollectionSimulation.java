@@ -5,6 +5,8 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.fault.FaultPlan;
+import dev.torc.cluster.sim.fault.Nemesis;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -52,35 +54,36 @@ public final class CollectionSimulation {
 
   private static Map<Invariant, String> run(long seed, SimConfig config, Mutant mutant, List<String> trace,
       Function<SimCluster, JudgedWorkload> clients) {
-    var kernel = new SimKernel(seed, trace != null);
-    boolean moves = seed % MOVES_EVERY == 0;
-    var cluster = new SimCluster(kernel, config, mutant, moves);
+    var cluster = new SimCluster(new SimKernel(seed, trace != null), config, mutant, seed % MOVES_EVERY == 0);
+    var broken = run(cluster, clients, FaultPlan.of(cluster).entries());
+    if (trace != null) {
+      trace.addAll(cluster.kernel().trace());
+    }
+    return broken;
+  }
+
+  public static Map<Invariant, String> run(SimCluster cluster, Function<SimCluster, JudgedWorkload> clients,
+      List<FaultPlan.Entry> faults) {
+    var kernel = cluster.kernel();
     kernel.trace(() -> cluster.config().toString());
     cluster.oracle().rest();
-    if (seed % 3 == 0) {
+    if (kernel.seed() % 3 == 0) {
       cluster.compare();
     }
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     Simulation.keepTime(cluster);
     var workload = clients.apply(cluster);
-    for (int i = 0; i < config.clients(); i++) {
+    for (int i = 0; i < cluster.config().clients(); i++) {
       workload.go();
     }
-    var nemesis = new Nemesis(cluster);
-    nemesis.go();
     var keys = workload.keys();
     cluster.useSlots(Stream.concat(keys.stream(), QuietEnd.KEYS.stream()).map(Key::slot).toList());
-    if (moves) {
-      new TopologyChanges(cluster, nemesis).go();
-    }
+    Nemesis.perform(faults, cluster);
     kernel.runUntil(cluster.config().activeMillis());
     int slot = keys.getFirst().slot();
     new QuietEnd(cluster, List.of(), keys, List.of(new SlotRange(slot, slot))).run();
     workload.check();
-    if (trace != null) {
-      trace.addAll(kernel.trace());
-    }
     return cluster.violations().found();
   }
 }

@@ -23,7 +23,6 @@ final class Distances {
   private final RandomGenerator random;
   private final int nodes;
   private final long[][] roundTripMillis;
-  private long megabits;
   /** Null unless the run has distances and no fault. */
   private Troubles troubles;
 
@@ -53,8 +52,6 @@ final class Distances {
       // A disk that stalls is a fault.
       cluster.nodes().forEach(node -> node.disk().take(STEADY_SYNC_MILLIS));
       troubles = cluster.isHealthy() ? new Troubles(cluster) : null;
-    } else {
-      strikeLater();
     }
   }
 
@@ -64,7 +61,7 @@ final class Distances {
     // By the sum of two different regions: 0 and 1, 0 and 2, 1 and 2.
     long[] between = {0, near, far, far + random.nextLong(near + 1)};
     int first = random.nextInt(REGIONS);
-    megabits = random.nextInt(4) == 0 ? 10 : 0;
+    long megabits = random.nextInt(4) == 0 ? 10 : 0;
     for (int one = 0; one < nodes; one++) {
       for (int other = 0; other < nodes; other++) {
         int here = (first + one) % REGIONS;
@@ -73,35 +70,8 @@ final class Distances {
       }
     }
     kernel.trace(() -> "round trips " + Arrays.deepToString(roundTripMillis) + ", " + megabits + " Mbit/s");
-    IntStream.range(0, nodes).forEach(node -> move(node, 0));
-  }
-
-  private void move(int node, long moreMillis) {
-    IntStream.range(0, nodes).filter(peer -> peer != node)
-        .forEach(peer -> cluster.network().setDistance(node, peer, roundTripMillis[node][peer] + moreMillis, megabits));
-  }
-
-  private void strikeLater() {
-    kernel.after(random.nextLong(200, 6_000), () -> {
-      long leftMillis = cluster.config().activeMillis() - kernel.now();
-      if (leftMillis > 0) {
-        strike(random.nextInt(nodes), leftMillis);
-        strikeLater();
-      }
-    });
-  }
-
-  private void strike(int node, long leftMillis) {
-    if (random.nextBoolean()) {
-      int peer = (node + random.nextInt(1, nodes)) % nodes;
-      kernel.trace(() -> "FAULT connections between " + node + " and " + peer + " are forgotten");
-      cluster.network().forgetConnections(node, peer);
-    } else {
-      long moreMillis = random.nextLong(50, 300);
-      kernel.trace(() -> "FAULT " + node + " is " + moreMillis + " ms further away");
-      move(node, moreMillis);
-      kernel.after(Math.min(leftMillis, random.nextLong(500, 6_000)), () -> move(node, 0));
-    }
+    IntStream.range(0, nodes).forEach(one -> IntStream.range(0, one)
+        .forEach(other -> cluster.network().setDistance(one, other, roundTripMillis[one][other], megabits)));
   }
 
   /** If the run has had distances and no fault so far, no node may have treated another one as faulty. */

@@ -6,6 +6,8 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.fault.FaultPlan;
+import dev.torc.cluster.sim.fault.Nemesis;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -64,7 +66,7 @@ public final class Liveness {
 
   private void sufferAndHeal() {
     IntStream.range(0, CLIENTS).forEach(client -> commands.go());
-    new Nemesis(cluster).go();
+    Nemesis.perform(FaultPlan.of(cluster).entries(), cluster);
     kernel.runUntil(FAULTS_MILLIS);
     cluster.network().heal();
     cluster.nodes().forEach(node -> node.disk().take(GOOD_DISK_MILLIS));
@@ -73,9 +75,10 @@ public final class Liveness {
   }
 
   private void endure(Sickness sickness) {
-    var sick = cluster.node(kernel.happens(0.7) ? executor() : (int) kernel.between(0, cluster.nodes().size() - 1));
+    var random = kernel.stream("sickness", 0);
+    var sick = cluster.node(random.happens(0.7) ? executor() : random.nextInt(cluster.nodes().size()));
     var good = cluster.nodes().stream().filter(node -> !node.equals(sick)).toList();
-    kernel.after(kernel.between(0, 500), () -> sickness.begin(sick));
+    kernel.after(random.between(0, 500), () -> sickness.begin(sick));
     serve(good, BEGINNING_MILLIS);
     var before = good.stream().map(node -> node.disk().ledger().figures()).toList();
     serve(good, LATER_MILLIS);

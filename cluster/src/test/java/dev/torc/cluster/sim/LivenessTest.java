@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,7 +34,7 @@ class LivenessTest {
   void theClientsOfGoodNodesGetNoErrorBesideOneSickNode() {
     var broken = new TreeMap<String, Map<Invariant, String>>();
     long number = Long.getLong("sim.from", 1);
-    for (long seed : seeds(TestSize.of(1, 2) * ALL.length).toArray()) {
+    for (long seed : Seeds.of(TestSize.of(1, 2) * ALL.length, LivenessTest::fits).toArray()) {
       var sickness = ALL[(int) (number % ALL.length)];
       broken.put("-Dsim.from=" + number++ + " " + sickness, Liveness.run(seed, sickness, Mutant.NONE));
     }
@@ -79,10 +78,11 @@ class LivenessTest {
 
   /** The seed chooses the sick node, and not each choice needs the rule. */
   private static void assertFound(Invariant invariant, Sickness sickness, Mutant mutant) {
-    assertThat(seeds(5).anyMatch(seed -> Liveness.run(seed, sickness, mutant).containsKey(invariant))).isTrue();
+    assertThat(Seeds.ofSearch(20, LivenessTest::fits)
+        .anyMatch(seed -> mutant.breaks(invariant, it -> Liveness.run(seed, sickness, it)))).isTrue();
   }
 
-  private static LongStream seeds(int count) {
-    return Seeds.of(count, seed -> !SimConfig.of(seed).mayLoseWrites());
+  private static boolean fits(long seed) {
+    return !SimConfig.of(seed).mayLoseWrites();
   }
 }

@@ -6,42 +6,29 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.cluster.Threads;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Seeds;
 import java.util.List;
 import java.util.Map;
-import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The simulations of strings and of commands, on nodes with several event loops, executors and shards.
+ * The simulations of strings and of commands, where each node has several event loops and executors.
  * {@code -Dsim.seeds=N} runs N seeds of each.
  */
 @Tag("system")
 class ManyCoresSimulationTest {
 
   private static final class ManyCores extends Mutant {
-    private final int loops;
-    private final int shards;
     private int relayed;
 
-    private ManyCores(long seed) {
-      var random = new SplittableRandom(~seed);
-      loops = 2 + random.nextInt(3);
-      shards = 1 << random.nextInt(3);
-    }
-
     @Override
-    public int loops() {
-      return loops;
-    }
-
-    @Override
-    public int shards() {
-      return shards;
+    public Threads threads(Threads drawn) {
+      return new Threads(Math.max(2, drawn.loops()), drawn.shards());
     }
 
     @Override
@@ -66,7 +53,7 @@ class ManyCoresSimulationTest {
     var failures = new TreeMap<Long, Map<Invariant, String>>();
     int relayed = 0;
     for (long seed : Seeds.of(TestSize.of(4, 10)).toArray()) {
-      var cores = new ManyCores(seed);
+      var cores = new ManyCores();
       failures.put(seed, run.apply(seed, cores));
       relayed += cores.relayed;
     }

@@ -9,6 +9,7 @@ import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.version.SiblingLimits;
@@ -33,14 +34,21 @@ class PauseTest {
   private static final long END_MILLIS = SICK_AT_MILLIS + NOTICE_MILLIS + 1_500;
   private static final String QUEUE = "queue";
 
-  private final SimKernel kernel = new SimKernel(Long.getLong("sim.seed", 1), Boolean.getBoolean("sim.trace"));
+  private SimKernel kernel;
   private final List<String> faults = new ArrayList<>();
 
   /** Beside a link that loses little, two nodes may choose different executors for seconds, and wait for up to 1 s. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LOSSY")
   void noRequestWaitsForHalfASecond(Sickness sickness) {
-    var cluster = new SimCluster(kernel, SimConfig.calm(3, SimConfig.Sync.ALWAYS, NOTICE_MILLIS), new Mutant() {
+    Seeds.of(2).forEach(seed -> run(seed, sickness));
+    assertThat(faults).isEmpty();
+  }
+
+  private void run(long seed, Sickness sickness) {
+    kernel = new SimKernel(seed, Boolean.getBoolean("sim.trace"));
+    var config = SimConfig.calm(3, SimConfig.Sync.ALWAYS, NOTICE_MILLIS).drawingThreads();
+    var cluster = new SimCluster(kernel, config, new Mutant() {
       @Override
       public CoordinatorConfig config() {
         return new CoordinatorConfig(2_000, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS,
@@ -63,8 +71,7 @@ class PauseTest {
 
     kernel.trace().forEach(System.out::println);
     cluster.clients().checkAllAnswered();
-    assertThat(faults).isEmpty();
-    assertThat(cluster.violations().found()).isEmpty();
+    assertThat(cluster.violations().found()).as("seed %d", seed).isEmpty();
   }
 
   private void load(SimCluster cluster, int node) {
@@ -81,7 +88,8 @@ class PauseTest {
     connection.send(lines.apply(turn), reply -> {
       long tookMillis = kernel.now() - sentMillis;
       if (tookMillis > LONGEST_MILLIS || !reply.isResult()) {
-        faults.add(lines.apply(turn) + " of " + sentMillis + " ms gets " + reply + " after " + tookMillis + " ms");
+        faults.add("seed " + kernel.seed() + ": " + lines.apply(turn) + " of " + sentMillis + " ms gets " + reply
+            + " after " + tookMillis + " ms");
       }
       if (kernel.now() < END_MILLIS) {
         kernel.after(5, () -> repeat(connection, lines, turn + 1));

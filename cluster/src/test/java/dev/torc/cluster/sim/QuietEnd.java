@@ -12,14 +12,19 @@ import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.cluster.SimTopology;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
-/** The end of a run: all faults end, time passes, and the cluster must recover without loss. */
+/**
+ * The end of a run: all faults end, and the cluster must recover without loss. Each wait ends early if the cluster has
+ * no work left that could change what is checked next.
+ */
 public final class QuietEnd {
   /** The keys that only this end uses have one slot. */
   static final List<Key> KEYS = List.of(Key.of(Bytes.of("{q}a")), Key.of(Bytes.of("{q}b")));
@@ -60,7 +65,7 @@ public final class QuietEnd {
     cluster.compare();
     heal();
     if (hasCompared) {
-      pass(CONVERGENCE_MILLIS);
+      await(CONVERGENCE_MILLIS, () -> isAtRest() && areEqual(keys) && areEqual(others));
       checkNothingIsOpen();
       checkConverged(keys);
       checkConverged(others);
@@ -72,7 +77,7 @@ public final class QuietEnd {
       cluster.nodes().forEach(node -> useAll(node, key));
     }
     cluster.nodes().forEach(this::useSeveral);
-    pass(SETTLE_MILLIS);
+    await(SETTLE_MILLIS, () -> isAtRest() && areEqual(others) && cluster.nodes().stream().allMatch(this::isClean));
     checkNothingIsOpen();
     cluster.nodes().forEach(this::checkLedgerIsEmpty);
     checkConverged(others);
@@ -86,7 +91,7 @@ public final class QuietEnd {
     for (var key : keys) {
       cluster.nodes().forEach(node -> write(node, key, Level.ALL));
     }
-    pass(BOUND_MILLIS);
+    await(BOUND_MILLIS, this::isAtRest);
     checkNothingIsOpen();
   }
 
@@ -147,13 +152,33 @@ public final class QuietEnd {
   private void ask(SimNode node, Request request, long write, Class<? extends Outcome> expected) {
     cluster.clients().ask(node.index(), request, write, false, outcome -> cluster.violations()
         .check(expected.isInstance(outcome), Invariant.RECOVERS, () -> request + ": " + outcome));
-    await();
+    cluster.clients().awaitAnswers(BOUND_MILLIS);
   }
 
-  private void await() {
-    for (int i = 0; i < BOUND_MILLIS / 50 && cluster.clients().open() > 0; i++) {
-      pass(50);
-    }
+  private void await(long maxMillis, BooleanSupplier isDone) {
+    cluster.kernel().await(maxMillis, 100, isDone);
+  }
+
+  /** Whether no message, request, hint, copy or batch is left that could change a record. */
+  private boolean isAtRest() {
+    return !cluster.network().hasLateMessages() && cluster.clients().areAnswered()
+        && cluster.nodes().stream().allMatch(node -> node.isUp() && hasRecovered(node)
+            && node.coordinators().stream().allMatch(coordinator -> coordinator.open() == 0));
+  }
+
+  static boolean hasRecovered(SimNode node) {
+    var store = node.disk().store();
+    return store.hints().all().isEmpty() && !store.isCatchingUp() && !node.disk().ledger().hasLocks();
+  }
+
+  private boolean areEqual(List<Key> some) {
+    return some.stream().allMatch(key -> records(key).size() == 1);
+  }
+
+  /** Whether the node has forgotten its batches, and has reaped the deletions of the time with faults. */
+  private boolean isClean(SimNode node) {
+    return !node.disk().ledger().hasEntries() && (cluster.config().farJumps() || node.disk().store().records()
+        .entrySet().stream().noneMatch(it -> !KEYS.contains(it.getKey()) && ReapStep.isLeftover(it.getValue())));
   }
 
   private void pass(long millis) {

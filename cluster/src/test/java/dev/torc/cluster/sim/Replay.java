@@ -11,11 +11,11 @@ final class Replay {
         SimConfig[...]            the settings of the seed: nodes, clients, allowed faults
         client -> 1 #5 REQUEST    a client sends request 5 to node 1
         client: COMMANDS -> ...   a client sends these commands; after the arrow it has their outcome
-        1 Reply[request=5, ...]   node 1 answers request 5; -1 is a request without a client
+        1 Reply[request=5, ...]   node 1 answers request 5; a negative number is a request without a client
         1 Begin[...]              node 1 starts a request of its own
         1 Send[to=...1002, ...]   node 1 sends a message to node 2
         1 <- 2 MESSAGE            node 1 receives a message from node 2
-        1 Answer[origin=2, ...]   node 1 answers a message of node 2
+        1 Answer[origin=2, ...]   node 1 answers a message of node 2; 1002 is its second event loop
         1 Store[...]              node 1 passes a step to its disk
         1 Execute[...]            node 1 begins a round of ordered requests
         1 Announce[event=...]     node 1 counts an event
@@ -26,7 +26,7 @@ final class Replay {
         1 Topology ...1002 Invite node 1 sends node 2 a message about the next topology
         1 left the cluster        node 1 is no member any more. Its machine joins as another node
         1 throws ...              the code of node 1 throws an exception: always an error
-        FAULT ...                 a fault begins or ends; the number after it is the node
+        FAULT ...                 a fault of the plan begins, with its node and duration
         HEAL                      all faults end, and the cluster has to recover
         VIOLATION ...             an invariant does not hold
       """;

@@ -5,11 +5,12 @@ import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.fault.FaultPlan;
+import dev.torc.cluster.sim.fault.Nemesis;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.requirement.Tenant;
-import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,36 +78,16 @@ public final class RequirementSimulation {
   }
 
   private void disturb() {
-    var nemesis = new Nemesis(cluster);
-    nemesis.go();
+    var plan = FaultPlan.of(cluster);
     if (!cluster.config().isCalm()) {
-      cutLinks();
-    }
-    if (cluster.moves()) {
-      new TopologyChanges(cluster, nemesis).go();
+      plan.addOneWayCuts();
     }
     if (cluster.moves() && cluster.config().centers() == 1) {
-      var change = new OperatorChange.Replicate("", random.nextInt(1, cluster.nodes().size() + 1), false);
-      kernel.after(random.nextLong(ACTIVE_MILLIS / 2), () -> cluster.nodes().stream().filter(SimNode::isAwake)
-          .findFirst().ifPresent(node -> node.topology().change(change)));
+      plan.addChangeOfReplicas();
     }
+    Nemesis.perform(plan.entries(), cluster);
     tenants.forEach(tenant -> tenant.goUntil(ACTIVE_MILLIS));
     kernel.runUntil(ACTIVE_MILLIS);
-  }
-
-  /** One node cannot send to another, or to any. So replicas miss its writes, and still answer the other nodes. */
-  private void cutLinks() {
-    int nodes = cluster.nodes().size();
-    int from = random.nextInt(nodes);
-    int to = (from + random.nextInt(1, nodes)) % nodes;
-    var cut = random.nextInt(4) > 0 ? List.of(to) : IntStream.range(0, nodes).filter(it -> it != from).boxed().toList();
-    cut.forEach(other -> cluster.network().cut(from, other));
-    kernel.after(Math.min(random.nextLong(100, 1_500), ACTIVE_MILLIS - kernel.now()), () -> {
-      cut.forEach(other -> cluster.network().mend(from, other));
-      if (kernel.now() < ACTIVE_MILLIS) {
-        cutLinks();
-      }
-    });
   }
 
   private void end() {
@@ -119,18 +100,13 @@ public final class RequirementSimulation {
     pass(cluster.config().isCalm() ? 0 : SimConfig.COORDINATOR.timeoutMillis());
     awaitClients();
     await("the nodes recover", RECOVERY_MILLIS,
-        () -> cluster.nodes().stream().allMatch(RequirementSimulation::isQuiet));
+        () -> cluster.nodes().stream().allMatch(QuietEnd::hasRecovered));
     cluster.becomeWell();
     sendPlanned(Tenant::planLastReads);
     if (reaps) {
       pass(REAPED_MILLIS);
       sendPlanned(Tenant::planAfterReaping);
     }
-  }
-
-  private static boolean isQuiet(SimNode node) {
-    var store = node.disk().store();
-    return store.hints().all().isEmpty() && !store.isCatchingUp() && !node.disk().ledger().hasLocks();
   }
 
   private void sendPlanned(Consumer<Tenant> plan) {
@@ -143,9 +119,7 @@ public final class RequirementSimulation {
   }
 
   private void await(String what, long mostMillis, BooleanSupplier isDone) {
-    for (long waited = 0; waited < mostMillis && !isDone.getAsBoolean(); waited += STEP_MILLIS) {
-      pass(STEP_MILLIS);
-    }
+    kernel.await(mostMillis, STEP_MILLIS, isDone);
     cluster.violations().check(isDone.getAsBoolean(), Invariant.RECOVERS, () -> "in vain, the run waits until " + what);
   }
 

@@ -39,6 +39,7 @@ public enum Sickness {
   void begin(SimNode node) {
     var cluster = node.cluster();
     var kernel = cluster.kernel();
+    var random = kernel.stream("clock", 0);
     kernel.trace(() -> "FAULT for good " + this + " " + node.index());
     switch (this) {
       case DEAD -> node.stop(false);
@@ -52,7 +53,7 @@ public enum Sickness {
       });
       case CLOCK_AHEAD -> node.setClock(HOUR);
       case CLOCK_BEHIND -> node.setClock(-HOUR);
-      case CLOCK_JUMPING -> kernel.every(700, () -> node.setClock(HOUR * kernel.between(-1, 1)));
+      case CLOCK_JUMPING -> kernel.every(700, () -> node.setClock(HOUR * random.between(-1, 1)));
       case CRASH_LOOP -> kernel.every(1_500, () -> {
         node.stop(false);
         kernel.after(700, node::start);
@@ -64,6 +65,7 @@ public enum Sickness {
   private void disturbLinks(SimNode node, SimNode neighbour) {
     var cluster = node.cluster();
     var network = cluster.network();
+    var random = cluster.kernel().stream("retransmissions", 0);
     var peers = cluster.nodes().stream().map(SimNode::index).filter(peer -> peer != node.index()).toList();
     Predicate<SimNetwork.Envelope> isOwn = it -> it.from() == node.index() || it.to().equals(node.id());
     switch (this) {
@@ -76,7 +78,7 @@ public enum Sickness {
       case ONLY_ANSWERS -> lose(it -> it.from() == node.index() && SimNetwork.isAsk(it.message()), network);
       case ONLY_UDP -> lose(isOwn, network);
       case ONLY_TCP -> network.dropDatagrams(node.index());
-      case LOSSY -> network.disturbConnections(it -> isOwn.test(it) && cluster.kernel().happens(0.1) ? 200 : 0);
+      case LOSSY -> network.disturbConnections(it -> isOwn.test(it) && random.happens(0.1) ? 200 : 0);
       case FAR -> peers.forEach(peer -> network.setDistance(node.index(), peer, 300, 0));
       case FORGOTTEN -> {
         Runnable forget = () -> peers.forEach(peer -> network.forgetConnections(node.index(), peer));

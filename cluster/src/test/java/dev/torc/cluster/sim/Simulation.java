@@ -5,6 +5,8 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.fault.FaultPlan;
+import dev.torc.cluster.sim.fault.Nemesis;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -51,7 +53,7 @@ public final class Simulation {
   static Result run(long seed, boolean tracing) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), Mutant.NONE, true);
     Distances.draw(cluster);
-    return run(seed, cluster, true, List.of(MergedWorkloads.of(cluster), new CommandWorkload(cluster)));
+    return run(cluster, List.of(MergedWorkloads.of(cluster), new CommandWorkload(cluster)));
   }
 
   /**
@@ -61,16 +63,26 @@ public final class Simulation {
    */
   public static Result run(long seed, Mutant mutant, boolean tracing, boolean moves) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), mutant, moves);
-    return run(seed, cluster, moves, List.of());
+    return run(cluster, List.of());
   }
 
   /** A run with clients of strings only, on nodes that stay. */
   static Result run(long seed, SimConfig config) {
-    return run(seed, new SimCluster(new SimKernel(seed, false), config, Mutant.NONE), false, List.of());
+    return run(new SimCluster(new SimKernel(seed, false), config, Mutant.NONE), List.of());
   }
 
-  private static Result run(long seed, SimCluster cluster, boolean moves, List<JudgedWorkload> judged) {
+  private static Result run(SimCluster cluster, List<JudgedWorkload> judged) {
+    var plan = FaultPlan.of(cluster);
+    if (cluster.moves() && cluster.kernel().seed() % USERS_EVERY == 0) {
+      plan.addUsers();
+    }
+    return run(cluster, judged, plan.entries());
+  }
+
+  /** @param judged further clients, beside those of strings */
+  public static Result run(SimCluster cluster, List<JudgedWorkload> judged, List<FaultPlan.Entry> plan) {
     var kernel = cluster.kernel();
+    long seed = kernel.seed();
     kernel.trace(() -> cluster.config().toString());
     if (seed % COMPARES_EVERY == 0) {
       cluster.compare();
@@ -82,18 +94,10 @@ public final class Simulation {
     for (int i = 0; i < CLIENTS_OF_A_WORKLOAD; i++) {
       judged.forEach(JudgedWorkload::go);
     }
-    var nemesis = new Nemesis(cluster);
-    nemesis.go();
     var others = new ArrayList<>(strings.otherKeys());
     judged.forEach(it -> others.addAll(it.keys()));
     cluster.useSlots(Stream.of(strings.keys(), others, QuietEnd.KEYS).flatMap(List::stream).map(Key::slot).toList());
-    var changes = new TopologyChanges(cluster, nemesis);
-    if (moves) {
-      changes.go();
-    }
-    if (moves && seed % USERS_EVERY == 0) {
-      changes.makeUsers();
-    }
+    Nemesis.perform(plan, cluster);
     kernel.runUntil(cluster.config().activeMillis());
     new QuietEnd(cluster, strings.keys(), others, strings.scans().ranges()).run();
     judged.forEach(JudgedWorkload::check);

@@ -38,7 +38,7 @@ class LineTest {
   @Test
   void anAnsweredCommandIsNotHeldBehindOneThatWaits() {
     var kernel = new SimKernel(1, false);
-    var loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.split(), Runnable::run);
+    var loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.nextStream("loop"), Runnable::run);
     var line = new Line(new Client(false, true, false, false, false),
         new Line.Sender(null, loop, null, null, (client, empty) -> {}), false);
     var first = line.add(ConnectionTerms.fresh(1), reply -> {});

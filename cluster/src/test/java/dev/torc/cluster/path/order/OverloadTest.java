@@ -54,7 +54,7 @@ class OverloadTest {
 
   @Test
   void quickExecutorsDoNotWidenTheWindowForASlowOne() {
-    var random = kernel.split();
+    var random = kernel.nextStream("loop");
     start(2_000, admission, Kind.ORDERED, 0, () -> random.nextInt(6) == 0 ? queue(5) : 3);
     kernel.runUntil(MILLIS);
     assertThat(longestMillis).isLessThan(TIMEOUT_MILLIS / 2);
@@ -162,7 +162,8 @@ class OverloadTest {
   }
 
   private Admission admission(int maxRequests) {
-    return new Admission(new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.split(), Runnable::run),
+    return new Admission(
+        new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.nextStream("loop"), Runnable::run),
         maxRequests, TIMEOUT_MILLIS, () -> distanceMillis);
   }
 

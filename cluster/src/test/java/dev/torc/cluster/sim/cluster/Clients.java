@@ -177,6 +177,17 @@ public final class Clients {
         .forEach(number -> answer(number, SimReply.LOST, 5));
   }
 
+  /** Lets time pass until all commands and requests have their answers, but no longer than the limit. */
+  public void awaitAnswers(long maxMillis) {
+    cluster.kernel().await(maxMillis, 1, this::areAnswered);
+    // A client gets an immediate answer in an event of its own.
+    cluster.kernel().runUntil(cluster.kernel().now());
+  }
+
+  public boolean areAnswered() {
+    return open.isEmpty() && commands.isEmpty();
+  }
+
   public void checkAllAnswered() {
     commands.values().forEach(
         it -> cluster.violations().report(Invariant.ANSWERED_ONCE, it.text + " at node " + it.node + " has no reply"));

@@ -20,6 +20,7 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -71,13 +72,8 @@ public class Mutant {
     return SimConfig.COORDINATOR;
   }
 
-  /** How many event loops a node has. With several, it also has threads that read from its disk. */
-  public int loops() {
-    return 1;
-  }
-
-  public int shards() {
-    return 1;
+  public Threads threads(Threads drawn) {
+    return drawn;
   }
 
   /** Whether links carry pings, and are closed when they are dead. */
@@ -170,8 +166,8 @@ public class Mutant {
     return new StoreAnswer.Failed(StoreAnswer.Cause.DISK, "the disk fails");
   }
 
-  public void sweep(MemoryReplicaStore store, Moment now) {
-    store.sweepExpired(100, now);
+  public void sweep(MemoryReplicaStore store, Moment now, ExpiryListener listener) {
+    store.sweepExpired(100, now, listener);
   }
 
   /** Some records on the disk went back to an earlier state. */

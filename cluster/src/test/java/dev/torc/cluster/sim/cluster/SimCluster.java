@@ -17,6 +17,8 @@ import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.history.BatchOracle;
 import dev.torc.cluster.sim.history.CausalOracle;
+import dev.torc.cluster.sim.history.ExpiryHistory;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
@@ -49,6 +51,7 @@ public final class SimCluster {
   private final SimNetwork network;
   private final SimLinks links;
   private final Clients clients;
+  private final ExpiryHistory expiries = new ExpiryHistory();
   private final SimCosts costs = new SimCosts();
   private final List<SimNode> nodes = new ArrayList<>();
   private final TreeMap<NodeId, Integer> indexes = new TreeMap<>();
@@ -280,6 +283,8 @@ public final class SimCluster {
   }
 
   void onSent(StoreStep step) {
+    oracle.onSent(step);
+    batches.onSent(step);
     watchers.accept(step);
   }
 
@@ -293,6 +298,10 @@ public final class SimCluster {
 
   public BatchOracle batches() {
     return batches;
+  }
+
+  public ExpiryHistory expiries() {
+    return expiries;
   }
 
   public SimNetwork network() {
@@ -372,11 +381,17 @@ public final class SimCluster {
     return interpreter;
   }
 
-  boolean isShardBusy() { return delaysShards && kernel.happens(0.7); }
+  boolean isShardBusy(RandomStream random) {
+    return delaysShards && random.happens(0.7);
+  }
 
-  boolean isKeyCold() { return delaysShards && kernel.happens(0.05); }
+  boolean isKeyCold(RandomStream random) {
+    return delaysShards && random.happens(0.05);
+  }
 
-  boolean isOutcomeLate() { return delaysOutcomes && kernel.now() < config.activeMillis() && kernel.happens(0.5); }
+  boolean isOutcomeLate(RandomStream random) {
+    return delaysOutcomes && kernel.now() < config.activeMillis() && random.happens(0.5);
+  }
 
   /** Nodes that start from now on judge their fitness, and use a confirmed time. */
   public void gossip() {

@@ -78,7 +78,8 @@ public final class SimConnection implements Caller {
   SimConnection(SimNode node, long line) {
     this.node = node;
     this.cluster = node.cluster();
-    this.loop = new KernelLoop(cluster.kernel(), node::moment, cluster.kernel().split(), node.process());
+    this.loop = new KernelLoop(cluster.kernel(), node::moment, cluster.kernel().nextStream("connection"),
+        node.process());
     this.requests = new SimRequests(node, line, loop);
     this.waiters = node.waiters();
     var levels = cluster.requirements();

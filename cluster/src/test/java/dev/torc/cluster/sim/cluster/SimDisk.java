@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.sim.history.CausalOracle;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.DiskStep;
@@ -46,6 +47,7 @@ public final class SimDisk {
   private static final long SLOW_MILLIS = 50;
 
   private final SimCluster cluster;
+  private final RandomStream random;
   private final SimNode node;
   private final Synced synced = new Synced();
   private final List<Unsynced> unsynced = new ArrayList<>();
@@ -75,6 +77,7 @@ public final class SimDisk {
 
   SimDisk(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
+    this.random = cluster.kernel().stream("disk", node.index());
     this.node = node;
     this.shards = newShards();
     this.ledger = new SimLedger(cluster, node, this);
@@ -89,6 +92,9 @@ public final class SimDisk {
 
     /** Requests pass background steps, and their kinds pass each other. A slice takes no time here. */
     private List<Effect.Store> inScheduledOrder() {
+      if (queue.size() == 1) {
+        return queue;
+      }
       var ordered = new ArrayList<Effect.Store>(queue.size());
       for (var asked : queue) {
         if (asked.isBackground()) {
@@ -107,7 +113,7 @@ public final class SimDisk {
   }
 
   private List<Shard> newShards() {
-    return Stream.generate(Shard::new).limit(cluster.mutant().shards()).toList();
+    return Stream.generate(Shard::new).limit(node.threads().shards()).toList();
   }
 
   public SimLedger ledger() {
@@ -137,7 +143,7 @@ public final class SimDisk {
 
   /** A process starts with the data that is on the disk. */
   void open(HybridClock clock) {
-    var opened = new MemoryReplicaStore(clock, cluster.kernel().split());
+    var opened = new MemoryReplicaStore(clock, cluster.kernel().nextStream("actors " + node.index()));
     opened.trees().partitionBy(cluster.replicaCounts());
     if (store != null) {
       opened.continueFrom(store);
@@ -243,8 +249,8 @@ public final class SimDisk {
       ledger.add(asked, step);
       return;
     }
-    if (cluster.mutant().loops() > 1 && EpochStep.within(asked.step()) instanceof StoreStep.Fetch fetch
-        && fetch.elements().isEmpty() && cluster.kernel().happens(0.3)) {
+    if (node.threads().loops() > 1 && EpochStep.within(asked.step()) instanceof StoreStep.Fetch fetch
+        && fetch.elements().isEmpty() && random.happens(0.3)) {
       afterReader(asked);
     } else {
       enqueue(asked);
@@ -283,7 +289,7 @@ public final class SimDisk {
   }
 
   void sweep() {
-    cluster.mutant().sweep(store, node.moment());
+    cluster.mutant().sweep(store, node.moment(), node.tasks());
   }
 
   /** From now on all writes fail, and all reads succeed. */
@@ -316,7 +322,7 @@ public final class SimDisk {
       cluster.mutant().onRolledBack(store);
     }
     failing = fails;
-    flaky = cluster.kernel().happens(0.5);
+    flaky = random.happens(0.5);
   }
 
   void write(List<LedgerStore.Row> changed) {
@@ -352,7 +358,7 @@ public final class SimDisk {
 
   private void losePart() {
     losses++;
-    int drawn = (int) cluster.kernel().between(0, unsynced.size());
+    int drawn = (int) random.between(0, unsynced.size());
     int kept = drawn == unsynced.size() ? drawn : Objects.requireNonNullElse(stepsFrom.floor(drawn), 0);
     var lost = new ArrayList<>(unsynced.subList(kept, unsynced.size()));
     unsynced.subList(kept, unsynced.size()).clear();
@@ -535,11 +541,11 @@ public final class SimDisk {
   }
 
   boolean failsToRead() {
-    return failing && cluster.kernel().happens(flaky ? 0.5 : 0.3);
+    return failing && random.happens(flaky ? 0.5 : 0.3);
   }
 
   boolean failsToWrite() {
-    return isFull || failing && cluster.kernel().happens(flaky ? 0.5 : 1);
+    return isFull || failing && random.happens(flaky ? 0.5 : 1);
   }
 
   /** The milliseconds of the run in which a batch or a sync of this disk was stalled. */
@@ -575,10 +581,10 @@ public final class SimDisk {
       return fixedMillis;
     }
     var kernel = cluster.kernel();
-    if (!kernel.happens(0.02)) {
-      return kernel.between(1, 4);
+    if (!random.happens(0.02)) {
+      return random.between(1, 4);
     }
-    long millis = kernel.between(20, 300);
+    long millis = random.between(20, 300);
     stalls.set((int) kernel.now(), (int) (kernel.now() + millis));
     return millis;
   }

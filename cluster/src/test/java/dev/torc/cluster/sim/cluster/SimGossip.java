@@ -11,7 +11,6 @@ import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.upkeep.BackgroundTask;
 import java.util.List;
 
 /**
@@ -29,7 +28,6 @@ final class SimGossip {
   private final PauseShare pauses = new PauseShare();
   private final ClockWatch clocks = new ClockWatch((int) SimConfig.SKEW_MILLIS, new OwnPauses());
   private ConfirmedTime time = ConfirmedTime.NONE;
-  private AwaitedHints.State hints = AwaitedHints.State.NONE;
   private Fitness fitness = Fitness.of(Trouble.STARTING);
   private boolean trustsClock = true;
   private long tickedMillis;
@@ -46,11 +44,6 @@ final class SimGossip {
     return node.cluster().mutant().time(time);
   }
 
-  BackgroundTask awaitedHints() {
-    return new AwaitedHints(() -> node.disk().ledger().figures().differences(), () -> node.disk().fitness(),
-        state -> hints = state);
-  }
-
   void onTick(Moment machine) {
     var cluster = node.cluster();
     long now = cluster.kernel().now();
@@ -59,7 +52,7 @@ final class SimGossip {
     var before = fitness;
     var judged = judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
         .with(Trouble.CLOCK, !trustsClock).with(Trouble.CATCHING_UP, node.disk().store().isCatchingUp())
-        .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING), false, machine);
+        .with(Trouble.AWAITING_HINTS, node.tasks().awaitedHints() == AwaitedHints.State.ARRIVING), false, machine);
     fitness = node.placement().applyTo(judged);
     if (now >= beatMillis || !fitness.equals(before)) {
       beatMillis = now + BEAT_MILLIS;

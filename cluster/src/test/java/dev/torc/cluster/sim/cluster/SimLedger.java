@@ -11,6 +11,7 @@ import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
@@ -38,6 +39,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
       "the disk failed");
 
   private final SimCluster cluster;
+  private final RandomStream random;
   private final SimNode node;
   private final SimDisk disk;
   private final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
@@ -54,6 +56,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
 
   SimLedger(SimCluster cluster, SimNode node, SimDisk disk) {
     this.cluster = cluster;
+    this.random = cluster.kernel().stream("ledger", node.index());
     this.node = node;
     this.disk = disk;
   }
@@ -89,8 +92,8 @@ public final class SimLedger implements LedgerStore, LedgerState {
   }
 
   void add(Effect.Store asked, BatchStep step) {
-    if (step instanceof BatchStep.End && cluster.isOutcomeLate()) {
-      later(cluster.kernel().between(1, LATEST_OUTCOME_MILLIS), () -> queue(asked, step));
+    if (step instanceof BatchStep.End && cluster.isOutcomeLate(random)) {
+      later(random.between(1, LATEST_OUTCOME_MILLIS), () -> queue(asked, step));
     } else {
       queue(asked, step);
     }
@@ -98,14 +101,14 @@ public final class SimLedger implements LedgerStore, LedgerState {
 
   private void queue(Effect.Store asked, BatchStep step) {
     var changed = cluster.mutant().toLedger(node, step);
-    if (step instanceof BatchStep.Check && changed instanceof BatchStep.Check check && cluster.isShardBusy()
+    if (step instanceof BatchStep.Check && changed instanceof BatchStep.Check check && cluster.isShardBusy(random)
         && QuickCheck.passes(check, locks, this, disk::performNow)) {
       deliver(List.of(new Ledger.Answered<>(asked, new BatchAnswer.Yes(), false)));
       return;
     }
     waiting.add(new Ledger.Asked<>(asked, changed));
     if (waiting.size() == 1) {
-      later(cluster.isExact() ? 0 : cluster.kernel().between(0, 1), this::performWaiting);
+      later(cluster.isExact() ? 0 : random.between(0, 1), this::performWaiting);
     }
   }
 
@@ -170,7 +173,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
   @Override
   public void begin(List<RecordTask> tasks) {
     for (var task : tasks) {
-      if (cluster.isShardBusy()) {
+      if (cluster.isShardBusy(random)) {
         var answers = new ArrayList<>(Collections.<StoreAnswer>nCopies(task.parts().size(), null));
         IntStream.range(0, answers.size()).forEach(part -> queue(task, part, answers));
       } else {
@@ -186,11 +189,11 @@ public final class SimLedger implements LedgerStore, LedgerState {
       answers.set(part, disk.performNow(step));
       if (!answers.contains(null)) {
         done.add(new RecordTask.Done(task, answers));
-        later(cluster.kernel().between(0, 1), this::performWaiting);
+        later(random.between(0, 1), this::performWaiting);
       }
     };
     queued.add(perform);
-    later(cluster.kernel().between(0, cluster.kernel().happens(0.05) ? SLOWEST_STEP_MILLIS : 2), () -> {
+    later(random.between(0, random.happens(0.05) ? SLOWEST_STEP_MILLIS : 2), () -> {
       if (queued.remove(perform)) {
         perform.run();
       }

@@ -110,7 +110,8 @@ final class SimLink {
   }
 
   private void send(int on, boolean isPing, Runnable onArrival) {
-    if (isCurrent(on) && !(passes() && network.signal(isPing ? node : peer, isPing ? peer : node, isPing, onArrival))) {
+    if (isCurrent(on) && !(passes()
+        && network.signal(isPing ? node : peer, isPing ? peer : node, loop.number(), isPing, onArrival))) {
       kernel.after(RETRANSMIT_MILLIS, () -> send(on, isPing, onArrival));
     }
   }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.sim.kernel.RandomStream;
 import java.util.Arrays;
 import java.util.TreeSet;
 
@@ -20,6 +21,7 @@ public final class SimLinks {
   private final long[][] silentSince;
   /** Whether a node did not look at a peer the last time. */
   private final boolean[][] overlooked;
+  private final RandomStream[] random;
 
   @SuppressWarnings({"unchecked", "rawtypes"})
   SimLinks(SimCluster cluster, int nodes) {
@@ -27,7 +29,9 @@ public final class SimLinks {
     this.believedUp = new TreeSet[nodes];
     this.silentSince = new long[nodes][nodes];
     this.overlooked = new boolean[nodes][nodes];
+    this.random = new RandomStream[nodes];
     for (int i = 0; i < nodes; i++) {
+      random[i] = cluster.kernel().stream("detector", i);
       Arrays.fill(silentSince[i], NEVER);
       believedUp[i] = new TreeSet<>();
     }
@@ -57,7 +61,7 @@ public final class SimLinks {
       for (int peer = 0; peer < believedUp.length; peer++) {
         if (node != peer && cluster.node(node).isAwake()) {
           boolean mayOverlook = !overlooked[node][peer] || !cluster.moves() || !cluster.isWell();
-          overlooked[node][peer] = !cluster.kernel().happens(attention) && mayOverlook;
+          overlooked[node][peer] = !random[node].happens(attention) && mayOverlook;
           if (!overlooked[node][peer]) {
             look(node, peer);
           }

@@ -2,19 +2,17 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * The event loops of one process. Each has a coordinator with its own clock and executor. Requests of clients and peers
- * arrive at any loop, and an answer returns to the loop that has asked. The first loop also runs the background tasks.
+ * The event loops of one process. Each has a coordinator with its own clock and executor. Any loop accepts a client or
+ * a link, and an answer returns to the loop that has asked. The first loop also runs the background tasks.
  */
 final class SimLoops {
   private static final long FETCHED_BYTES = 64 << 20;
@@ -23,7 +21,9 @@ final class SimLoops {
   private final List<Coordinator> coordinators;
   private final RandomGenerator random;
   /** By the ids of messages and steps. Those of the first loop are left out. */
-  private final TreeMap<Long, SimLoop> askers = new TreeMap<>();
+  private final Map<Long, SimLoop> askers = new HashMap<>();
+  /** The loops that have accepted the links of peers, by their origins. */
+  private final Map<Long, SimLoop> acceptors = new HashMap<>();
   private SimLoop ofClient;
 
   SimLoops(int count, IntFunction<SimLoop> loop, RandomGenerator random) {
@@ -87,14 +87,7 @@ final class SimLoops {
     return askers.getOrDefault(id, first());
   }
 
-  /** The parts of a peer's message, by the number of the loop that gets them. */
-  Map<Integer, List<PeerMessage.Single>> receivers(List<PeerMessage.Single> parts) {
-    var asked = any();
-    var receivers = new TreeMap<Integer, List<PeerMessage.Single>>();
-    for (var part : parts) {
-      var loop = part instanceof PeerMessage.Ask ? asked : asker(part.id());
-      receivers.computeIfAbsent(loop.number(), none -> new ArrayList<>()).add(part);
-    }
-    return receivers;
+  SimLoop acceptor(long origin) {
+    return acceptors.computeIfAbsent(origin, unknown -> any());
   }
 }

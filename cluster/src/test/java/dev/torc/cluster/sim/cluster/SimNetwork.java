@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -9,8 +10,8 @@ import dev.torc.cluster.wire.PeerCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -23,19 +24,36 @@ import java.util.stream.Stream;
  * works again when all of them have ended. Each message passes through its binary form.
  *
  * <p>
- * Two nodes that were given a distance have a {@link Wire} in each direction, and only faults change the order of its
- * messages. Between other nodes a message takes 1 to 6 ms, in any order.
+ * Each event loop has a link to each peer, for its requests and their answers. Only faults change the order on a link.
+ * A message takes 1 to 6 ms, so those of different links pass each other. The links between two nodes that were given a
+ * distance share a {@link Wire} in each direction.
  */
 public final class SimNetwork {
 
   /**
    * @param from the machine of the sender
+   * @param loop the event loop that has opened the link: one of the sender, or for an answer one of the receiver
    * @param sentWallMillis the clock of the sender when it sent the message, for the checks
    */
-  public record Envelope(int from, NodeId sender, NodeId to, PeerMessage message, long sentWallMillis) {}
+  public record Envelope(int from, int loop, NodeId sender, NodeId to, PeerMessage message, long sentWallMillis) {}
 
   /** A message that a clogged link holds back. */
   private record Held(Envelope envelope, int to) {}
+
+  /** One direction of a link. */
+  private static final class Direction {
+    private final RandomStream random;
+    private long lastArrivalMillis;
+
+    private Direction(RandomStream random) {
+      this.random = random;
+    }
+
+    private long nextDelayMillis(long now) {
+      lastArrivalMillis = Math.max(lastArrivalMillis, now + random.between(1, 6));
+      return lastArrivalMillis - now;
+    }
+  }
 
   /** The delay of a message that is lost. */
   public static final long LOST = -1;
@@ -48,11 +66,12 @@ public final class SimNetwork {
 
   private final SimCluster cluster;
   private final Wire[][] wires;
-  private final RandomGenerator ofPings;
+  private final Direction[][][] directions;
   private long idleTimeoutMillis = Long.MAX_VALUE;
   private final int[][] cuts;
   private final int[][] clogs;
   private final List<Held> held = new ArrayList<>();
+  private long lateUntilMillis;
   private double loss;
   private double tail;
   private ToLongFunction<Envelope> hiddenMillis = envelope -> 0;
@@ -63,7 +82,7 @@ public final class SimNetwork {
   SimNetwork(SimCluster cluster, SimConfig config) {
     this.cluster = cluster;
     this.wires = new Wire[config.nodes()][config.nodes()];
-    this.ofPings = cluster.kernel().stream("pings", 0);
+    this.directions = new Direction[config.nodes()][config.nodes()][2 * Threads.MAX_LOOPS];
     this.cuts = new int[config.nodes()][config.nodes()];
     this.clogs = new int[config.nodes()][config.nodes()];
     this.loss = config.loss();
@@ -96,6 +115,23 @@ public final class SimNetwork {
   public void setDistance(int one, int other, long roundTripMillis, long megabits) {
     wire(Math.min(one, other), Math.max(one, other)).set(Math.ceilDiv(roundTripMillis, 2), megabits);
     wire(Math.max(one, other), Math.min(one, other)).set(roundTripMillis / 2, megabits);
+  }
+
+  /** The round trips of a node take this much longer than its distances. */
+  public void setDetour(int node, long millis) {
+    IntStream.range(0, wires.length).filter(peer -> peer != node).forEach(peer -> {
+      wire(node, peer).setDetour(Math.ceilDiv(millis, 2));
+      wire(peer, node).setDetour(millis / 2);
+    });
+  }
+
+  /** Whether a message that a fault has delayed is still on its way. */
+  public boolean hasLateMessages() {
+    return cluster.kernel().now() <= lateUntilMillis;
+  }
+
+  public boolean hasDistances() {
+    return Stream.of(wires).flatMap(Stream::of).anyMatch(Objects::nonNull);
   }
 
   private Wire wire(int from, int to) {
@@ -185,23 +221,45 @@ public final class SimNetwork {
     for (var it : List.copyOf(held)) {
       if (clogs[it.envelope.from][it.to] == 0) {
         held.remove(it);
-        cluster.kernel().after(cluster.kernel().between(0, 20), () -> arrive(it.envelope, it.to));
+        cluster.kernel().after(direction(it.envelope, it.to).random.between(0, 20), () -> arrive(it.envelope, it.to));
       }
     }
   }
 
-  void send(SimNode from, NodeId receiver, PeerMessage message) {
-    var kernel = cluster.kernel();
+  private Direction direction(Envelope envelope, int to) {
+    return direction(envelope.from(), to, envelope.loop(), isAnswer(envelope.message()));
+  }
+
+  private Direction direction(int from, int to, int loop, boolean isAnswer) {
+    var all = directions[from][to];
+    int number = 2 * loop + (isAnswer ? 1 : 0);
+    if (all[number] == null) {
+      all[number] = new Direction(cluster.kernel().stream("link " + from + " " + to, number));
+    }
+    return all[number];
+  }
+
+  /** A notice has no answer, and reaches its node late or never. */
+  void sendNotice(SimNode from, SimNode to, Runnable arrival) {
+    var random = direction(from.index(), to.index(), 0, false).random;
+    if (!random.happens(cluster.config().loss())) {
+      cluster.kernel().after(delayMillis(from.index(), to.index()) + (cluster.isExact() ? 0 : random.between(1, 20)),
+          () -> to.whenAwake(arrival));
+    }
+  }
+
+  void send(SimNode from, int loop, NodeId receiver, PeerMessage message) {
     int to = cluster.indexOf(receiver);
     // Topologies are large and immutable, so they are passed on as they are.
     var encoded = message instanceof PeerMessage.OfTopology ? new byte[0] : PeerCodec.encode(message);
-    var envelope = new Envelope(from.index(), from.id(), receiver,
+    var envelope = new Envelope(from.index(), loop, from.id(), receiver,
         encoded.length == 0 ? message : PeerCodec.decode(encoded), from.moment().wallMillis());
     boolean mayDouble = true;
     for (var part : parts(message)) {
       mayDouble &= !(part instanceof PeerMessage.Forward);
     }
-    int copies = kernel.happens(loss) ? 0 : mayDouble && kernel.happens(cluster.config().doubled()) ? 2 : 1;
+    var random = direction(envelope, to).random;
+    int copies = random.happens(loss) ? 0 : mayDouble && random.happens(cluster.config().doubled()) ? 2 : 1;
     for (int i = 0; i < copies; i++) {
       long moreMillis = hiddenMillis.applyAsLong(envelope);
       if (cuts[from.index()][to] == 0 && moreMillis != LOST) {
@@ -213,11 +271,14 @@ public final class SimNetwork {
   private void carry(Envelope envelope, int to, int bytes, long moreMillis) {
     var kernel = cluster.kernel();
     var wire = ignoresDistances ? null : wires[envelope.from()][to];
-    boolean isInTail = !ignoresTail && kernel.happens(tail);
-    long lateMillis = moreMillis + (isInTail ? tailMillis() : wire == null ? kernel.between(1, 6) : 0);
+    var direction = direction(envelope, to);
+    long lateMillis = moreMillis + (!ignoresTail && direction.random.happens(tail) ? tailMillis(direction.random) : 0);
+    if (lateMillis > 0) {
+      lateUntilMillis = Math.max(lateUntilMillis, kernel.now() + delayMillis(envelope.from(), to) + lateMillis);
+    }
     Runnable arrival = () -> arrive(envelope, to);
     if (wire == null) {
-      kernel.after(lateMillis, arrival);
+      kernel.after(direction.nextDelayMillis(kernel.now()) + lateMillis, arrival);
     } else {
       wire.carry(bytes, () -> onBytes(envelope, to), after(lateMillis, arrival));
     }
@@ -229,7 +290,7 @@ public final class SimNetwork {
 
   private void onBytes(Envelope envelope, int to) {
     if (!isBlocked(envelope.from(), to) && isAnswer(envelope.message())) {
-      cluster.node(to).onBytes(envelope.from(), envelope.message());
+      cluster.node(to).inbox().onBytes(envelope);
     }
   }
 
@@ -238,15 +299,17 @@ public final class SimNetwork {
   }
 
   /** Carries a ping or a pong. Returns false if a fault drops it. */
-  boolean signal(SimNode from, SimNode to, boolean isPing, Runnable arrival) {
-    long moreMillis = hiddenMillis.applyAsLong(new Envelope(from.index(), from.id(), to.id(), isPing ? PING : PONG, 0));
+  boolean signal(SimNode from, SimNode to, int loop, boolean isPing, Runnable arrival) {
+    var envelope = new Envelope(from.index(), loop, from.id(), to.id(), isPing ? PING : PONG, 0);
+    long moreMillis = hiddenMillis.applyAsLong(envelope);
     if (moreMillis == LOST || isBlocked(from.index(), to.index())) {
       return false;
     }
     if (wires[from.index()][to.index()] instanceof Wire wire) {
       wire.carry(PING_BYTES, () -> {}, after(moreMillis, arrival));
     } else {
-      cluster.kernel().after(ofPings.nextLong(1, 7) + moreMillis, arrival);
+      var kernel = cluster.kernel();
+      kernel.after(direction(envelope, to.index()).nextDelayMillis(kernel.now()) + moreMillis, arrival);
     }
     return true;
   }
@@ -255,12 +318,11 @@ public final class SimNetwork {
     if (clogs[envelope.from()][to] > 0) {
       held.add(new Held(envelope, to));
     } else if (cuts[envelope.from()][to] == 0) {
-      cluster.node(to).onArrival(envelope);
+      cluster.node(to).inbox().onArrival(envelope);
     }
   }
 
-  private long tailMillis() {
-    var kernel = cluster.kernel();
-    return kernel.happens(0.3) ? kernel.between(1_000, 9_000) : kernel.between(20, 1_000);
+  private static long tailMillis(RandomStream random) {
+    return random.happens(0.3) ? random.between(1_000, 9_000) : random.between(20, 1_000);
   }
 }

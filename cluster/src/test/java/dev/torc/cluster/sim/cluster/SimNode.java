@@ -16,8 +16,8 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -31,7 +31,9 @@ import dev.torc.cluster.topology.TopologyChange;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.cluster.version.Dot;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -50,18 +52,18 @@ public final class SimNode {
    */
   private static final long LEASE_MILLIS = 2_000;
   private static final long LOOKS_MILLIS = 1_000;
-  private static final int FULL_QUEUE_STEPS = 2 * SimConfig.MAX_OPEN;
-  private static final long LEDGER_WATCH_MILLIS = 5_000;
   private static final long LONGEST_ROUND_MILLIS = 30;
 
   private final SimCluster cluster;
+  private final RandomStream random;
   private final int index;
   private NodeId id;
   private final SimDisk disk;
   private final SimDirectory directory;
   private final long steadyBase;
   private final List<Runnable> backlog = new ArrayList<>();
-  private final List<SimNetwork.Envelope> unread = new ArrayList<>();
+  private final SimInbox inbox;
+  private final Threads threads;
   private long offsetMillis;
   private long greatestWallMillis;
   private long ceiling;
@@ -80,7 +82,10 @@ public final class SimNode {
   private SimPlacement placement;
   /** What a node without {@link #gossip} has spread last. */
   private Fitness reported = Fitness.FIT;
-  private ProofState proof = ProofState.NONE;
+  private SimTasks tasks;
+  /** The tickets of the open requests of background tasks, by their ids. These are below those of clients. */
+  private final Map<Long, Long> ownTickets = new HashMap<>();
+  private long lastOwnRequest = Clients.NO_CLIENT;
 
   /** Null unless the run checks liveness. */
   private SimGossip gossip;
@@ -88,11 +93,14 @@ public final class SimNode {
 
   SimNode(SimCluster cluster, int index, NodeId id) {
     this.cluster = cluster;
+    this.random = cluster.kernel().stream("node", index);
     this.index = index;
     this.id = id;
+    this.threads = cluster.mutant().threads(cluster.config().drawsThreads() ? Threads.draw(random) : Threads.ONE);
+    this.inbox = new SimInbox(this);
     this.disk = new SimDisk(cluster, this);
     this.directory = new SimDirectory(cluster, this);
-    this.steadyBase = cluster.kernel().between(0, 1_000_000);
+    this.steadyBase = random.between(0, 1_000_000);
     this.topology = new SimTopology(cluster, this);
   }
 
@@ -139,6 +147,18 @@ public final class SimNode {
 
   public SimTopology topology() {
     return topology;
+  }
+
+  public Threads threads() {
+    return threads;
+  }
+
+  SimLoops loops() {
+    return loops;
+  }
+
+  SimTasks tasks() {
+    return tasks;
   }
 
   SimPlacement placement() {
@@ -203,7 +223,7 @@ public final class SimNode {
     disk.replace(isGivenUp);
     isGivenUp = false;
     isJoining = true;
-    cluster.kernel().after(cluster.kernel().between(500, 2_000), topology::join);
+    cluster.kernel().after(random.between(500, 2_000), topology::join);
   }
 
   /** A node that was removed while it had no disk hears of that only when it is started. */
@@ -223,7 +243,6 @@ public final class SimNode {
   public void start() {
     up = true;
     isJoining = false;
-    proof = ProofState.NONE;
     startedAt = cluster.kernel().now();
     gossip = cluster.gossips() ? new SimGossip(this) : null;
     ring = cluster.moves() ? cluster.ringOf(topology.start()) : cluster.ring();
@@ -233,7 +252,8 @@ public final class SimNode {
     lease();
     disk.open(storeClock);
     disk.store().onOwners(ring, id);
-    loops = new SimLoops(cluster.mutant().loops(), number -> newLoop(number, floor),
+    tasks = new SimTasks(this);
+    loops = new SimLoops(threads.loops(), number -> newLoop(number, floor),
         cluster.kernel().stream("loops", starts * 100 + index));
     loops.all().forEach(SimLoop::quicken);
     placement = new SimPlacement(this);
@@ -241,8 +261,7 @@ public final class SimNode {
         () -> upkeep.isBusy(moment()));
     waiters = new SimWaiters(this);
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
-        Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress, state -> proof = state).stream(),
-            Stream.ofNullable(gossip).map(SimGossip::awaitedHints)).toList());
+        tasks.all());
     upkeep.follow(loops.first().coordinator().estimates(), SimConfig.COORDINATOR.timeoutMillis());
     disk.store().trees().setComplete(cluster.compares());
     perform(loops.first(), upkeep.onRing(ring, moment()));
@@ -254,13 +273,13 @@ public final class SimNode {
   }
 
   public ProofState proof() {
-    return proof;
+    return tasks == null ? ProofState.NONE : tasks.proof();
   }
 
   private SimLoop newLoop(int number, long floor) {
     var clock = new HybridClock(floor, cluster.mutant().clockSkewMillis());
     var coordinator = new Coordinator(id, cluster.coordinatorConfig(), clock, cluster.mutant().coordinating(ring),
-        cluster.mutant().ids(cluster.kernel().split()));
+        cluster.mutant().ids(cluster.kernel().nextStream("coordinator " + index)));
     coordinator.onSlots(disk.store()::isCatchingUp);
     cluster.mutant().gate(coordinator, disk.store()::needsProof, this::proof);
     coordinator.onPolicies(cluster.requirements());
@@ -325,41 +344,8 @@ public final class SimNode {
     whenAwake(() -> loops.ofNextClient().coordinator().onSeen(hlc, moment()));
   }
 
-  /** A message that the network did not carry. */
-  public void onArrival(int from, PeerMessage message, long sentWallMillis) {
-    onArrival(new SimNetwork.Envelope(from, cluster.node(from).id(), id, message, sentWallMillis));
-  }
-
-  public void onArrival(SimNetwork.Envelope envelope) {
-    if (!envelope.to().equals(id)) {
-      return;
-    }
-    if (up) {
-      whenAwake(() -> receiveIfRoom(envelope));
-    } else if (SimNetwork.isAsk(envelope.message()) && cluster.kernel().happens(0.5)) {
-      for (var ask : SimNetwork.parts(envelope.message())) {
-        cluster.kernel().after(1, () -> cluster.node(envelope.from()).onUndelivered(ask.id()));
-      }
-    }
-  }
-
-  /** While the queue of its store is full, a node does not read from its peers. */
-  private void receiveIfRoom(SimNetwork.Envelope envelope) {
-    if (disk.queued() < FULL_QUEUE_STEPS) {
-      receive(envelope);
-    } else if (unread.add(envelope) && unread.size() == 1) {
-      cluster.kernel().after(1, this::readIfRoom);
-    }
-  }
-
-  private void readIfRoom() {
-    if (disk.queued() < FULL_QUEUE_STEPS) {
-      var envelopes = List.copyOf(unread);
-      unread.clear();
-      envelopes.forEach(this::onArrival);
-    } else {
-      cluster.kernel().after(1, this::readIfRoom);
-    }
+  public SimInbox inbox() {
+    return inbox;
   }
 
   void onUndelivered(long message) {
@@ -378,8 +364,10 @@ public final class SimNode {
             own.add(tickets[i], answers.get(i));
           }
         }
-        turn(loop, coordinator -> coordinator.onStored(own.tickets(), own.answers(), moment()));
-        loop.endTurn();
+        if (!own.answers().isEmpty()) {
+          turn(loop, coordinator -> coordinator.onStored(own.tickets(), own.answers(), moment()));
+          loop.endTurn();
+        }
       }
       turn(() -> upkeep.onStored(tickets, answers, moment()));
     });
@@ -423,14 +411,6 @@ public final class SimNode {
     return up ? loops.all().stream().flatMap(loop -> loop.link(peer).stream()) : Stream.empty();
   }
 
-  /** A part of a large answer has arrived. */
-  void onBytes(int peer, PeerMessage answer) {
-    if (isAwake()) {
-      loops.asker(SimNetwork.parts(answer).getFirst().id()).link(peer).filter(SimLink::passes)
-          .ifPresent(SimLink::onBytes);
-    }
-  }
-
   void onTick(SimLoop loop) {
     turn(loop, coordinator -> coordinator.onTick(moment()));
     if (loop.number() == 0) {
@@ -469,7 +449,7 @@ public final class SimNode {
       waiters.onSecond();
       reportPlacement();
       if (cluster.moves()) {
-        topology.ask(cluster.node((int) cluster.kernel().between(0, cluster.nodes().size() - 1)));
+        topology.ask(cluster.node(random.nextInt(cluster.nodes().size())));
       }
     }
   }
@@ -498,75 +478,8 @@ public final class SimNode {
     ceiling = Math.max(ceiling, Hlc.atMillis(moment().wallMillis() + LEASE_MILLIS));
   }
 
-  private void receive(SimNetwork.Envelope envelope) {
-    boolean isStranger = ring.topology().isPresent() && !ring.topology().get().hasMember(envelope.sender());
-    if (isStranger && cluster.mutant().refusesStrangers()
-        && !(envelope.message() instanceof PeerMessage.OfTopology)) {
-      return;
-    }
-    long age = moment().wallMillis() - envelope.sentWallMillis();
-    boolean late = age > SimConfig.SKEW_MILLIS && age > Math.max(timeoutMillis(envelope.message()),
-        cluster.gossips() ? cluster.coordinatorConfig().maxTimeoutMillis() : 0) + SimConfig.SKEW_MILLIS;
-    var parts = new ArrayList<PeerMessage.Single>();
-    for (var part : SimNetwork.parts(envelope.message())) {
-      if (passes(envelope.from(), part)) {
-        parts.addAll(cluster.mutant().received(this, part));
-      }
-    }
-    if (parts.isEmpty()) {
-      return;
-    }
-    var message = together(parts);
-    cluster.kernel().trace(() -> index + " <- " + envelope.from() + " " + message);
-    loops.receivers(parts).forEach((number, own) -> turn(loops.all().get(number), coordinator -> {
-      var effects = coordinator.onPeerMessage(envelope.from(), together(own), moment());
-      if (coordinator.open() > 0) {
-        loops.all().get(number).quicken();
-      }
-      boolean isDoneLate = late && SimNetwork.isAsk(message)
-          && effects.stream().anyMatch(Effect.Store.class::isInstance);
-      cluster.violations().check(!isDoneLate, Invariant.LATE_IS_REFUSED, () -> "after " + age + " ms: " + message);
-      return effects;
-    }));
-    if (upkeep.open() > 0) {
-      turn(() -> upkeep.onPeerMessage(message, moment()));
-    }
-    parts.forEach(part -> {
-      if (part instanceof PeerMessage.OfTopology it) {
-        topology.onMessage(it);
-      }
-    });
-  }
-
-  /** An answer comes by the link of the event loop that has asked. */
-  private boolean passes(int peer, PeerMessage.Single part) {
-    if (!SimNetwork.isAnswer(part)) {
-      return true;
-    }
-    var loop = loops.asker(part.id());
-    boolean passes = loop.passes(peer);
-    if (passes) {
-      loop.link(peer).ifPresent(SimLink::onBytes);
-    }
-    return passes;
-  }
-
-  private static PeerMessage together(List<PeerMessage.Single> parts) {
-    return parts.size() == 1 ? parts.getFirst() : new PeerMessage.Together(parts);
-  }
-
-  private static long timeoutMillis(PeerMessage message) {
-    boolean isOfLedgerWatch = SimNetwork.parts(message).stream().anyMatch(part -> part instanceof PeerMessage.Perform it
-        && switch (EpochStep.within(it.step())) {
-          case BatchStep.Prepare prepare -> false;
-          case BatchStep.Check check -> false;
-          default -> EpochStep.within(it.step()) instanceof BatchStep;
-        });
-    return isOfLedgerWatch ? LEDGER_WATCH_MILLIS : SimConfig.COORDINATOR.timeoutMillis();
-  }
-
   /** An event of the background tasks. */
-  private void turn(Supplier<List<Effect>> event) {
+  void turn(Supplier<List<Effect>> event) {
     perform(loops.first(), effectsOf(event));
   }
 
@@ -604,12 +517,10 @@ public final class SimNode {
   private void perform(SimLoop loop, List<Effect> effects) {
     if (!effects.isEmpty()) {
       var single = SingleEffects.of(effects);
-      single.forEach(effect -> stepOf(effect).ifPresent(cluster.oracle()::onSent));
-      single.forEach(effect -> stepOf(effect).ifPresent(cluster.batches()::onSent));
       single.forEach(effect -> stepOf(effect).ifPresent(cluster::onSent));
       Bundles.of(cluster.mutant().effects(this, single)).forEach(effect -> perform(loop, effect));
     }
-    checkClocks();
+    checkClocks(loop);
   }
 
   /** The step that an effect with a single message passes to a store. */
@@ -626,7 +537,9 @@ public final class SimNode {
 
   /** Also performs effects that a mutant delayed. */
   public void perform(Effect effect) {
-    perform(loops.first(), effect);
+    perform(effect instanceof Effect.Send send
+        ? loops.asker(SimNetwork.parts(send.message()).getFirst().id())
+        : loops.first(), effect);
   }
 
   private void perform(SimLoop loop, Effect effect) {
@@ -638,13 +551,29 @@ public final class SimNode {
       case Effect.Answer answer when answer.origin() < 0 ->
         deliver(loops.all().get((int) (-1 - answer.origin())), answer.origin(), answer.message());
       case Effect.Send send -> send(loop, send.to(), send.message());
-      case Effect.Answer answer ->
-        cluster.network().send(this, cluster.node((int) answer.origin()).id(), answer.message());
+      case Effect.Answer answer -> inbox.answer(answer.origin(), answer.message());
       case Effect.Store store -> disk.onStore(store);
+      case Effect.Reply reply when reply.request() < Clients.NO_CLIENT -> onOwnReply(reply);
       case Effect.Reply reply -> cluster.clients().onReply(reply.request(), reply.outcome());
-      case Effect.Announce announce -> cluster.count(announce.event());
-      case Effect.Begin begin -> onRequest(Clients.NO_CLIENT, begin.request());
+      case Effect.Announce announce -> {
+        cluster.count(announce.event());
+        tasks.onEvent(announce.event());
+      }
+      case Effect.Begin begin -> begin(loop, begin);
       case Effect.Execute execute -> onOtherThread(() -> run(loop, execute.round()));
+    }
+  }
+
+  private void begin(SimLoop loop, Effect.Begin begin) {
+    ownTickets.put(--lastOwnRequest, begin.ticket());
+    loops.use(loop.number());
+    onRequest(lastOwnRequest, begin.request());
+  }
+
+  /** The tasks ignore the outcome of a request that a coordinator has begun. */
+  private void onOwnReply(Effect.Reply reply) {
+    if (ownTickets.remove(reply.request()) instanceof Long ticket) {
+      turn(() -> upkeep.onOutcome(ticket, reply.outcome(), moment()));
     }
   }
 
@@ -655,7 +584,7 @@ public final class SimNode {
 
   private void send(SimLoop loop, NodeId to, PeerMessage message) {
     if (loop.passes(cluster.indexOf(to))) {
-      cluster.network().send(this, to, message);
+      cluster.network().send(this, loop.number(), to, message);
     }
   }
 
@@ -678,10 +607,11 @@ public final class SimNode {
     long millis = round.lane().isAside() ? cluster.asideMillis() : 0;
     String fault = null;
     try {
-      round.run(cluster.interpreter(), look -> diskFor(round, look.key()).performNow(look), key -> cluster.isKeyCold(),
+      round.run(cluster.interpreter(), look -> diskFor(round, look.key()).performNow(look),
+          key -> cluster.isKeyCold(random),
           () -> round.lane().isAside()
               ? millis > round.lane().mostMillis()
-              : !cluster.isExact() && cluster.kernel().happens(0.05));
+              : !cluster.isExact() && random.happens(0.05));
       cluster.batches().onRound(round);
     } catch (RuntimeException thrown) {
       onThrown(thrown);
@@ -710,7 +640,7 @@ public final class SimNode {
   private void onOtherThread(long workMillis, Runnable what) {
     var process = process();
     var kernel = cluster.kernel();
-    long millis = cluster.isExact() ? 0 : kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1);
+    long millis = cluster.isExact() ? 0 : random.between(0, random.happens(0.02) ? LONGEST_ROUND_MILLIS : 1);
     kernel.after(workMillis + millis, () -> process.execute(what));
   }
 
@@ -731,17 +661,12 @@ public final class SimNode {
     greatestWallMillis = Math.max(greatestWallMillis, moment().wallMillis());
   }
 
-  private void checkClocks() {
+  private void checkClocks(SimLoop loop) {
     note();
-    long bound = Math.max(Hlc.atMillis(greatestWallMillis + SimConfig.SKEW_MILLIS + 1), ceiling);
-    for (var loop : loops.all()) {
-      violations(loop.clock(), bound);
+    long last = Math.max(loop.clock().last(), storeClock.last());
+    if (last > Math.max(Hlc.atMillis(greatestWallMillis + SimConfig.SKEW_MILLIS + 1), ceiling)) {
+      cluster.violations().report(Invariant.CLOCKS_STAY_WITHIN_SKEW,
+          "node " + index + " is at " + Hlc.millis(last) + ", its machine " + greatestWallMillis);
     }
-    violations(storeClock, bound);
-  }
-
-  private void violations(HybridClock clock, long bound) {
-    cluster.violations().check(clock.last() <= bound, Invariant.CLOCKS_STAY_WITHIN_SKEW,
-        () -> "node " + index + " is at " + Hlc.millis(clock.last()) + ", its machine " + greatestWallMillis);
   }
 }

@@ -1,74 +1,117 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.antientropy.AntiEntropy;
-import dev.torc.cluster.commit.decision.LedgerWatch;
-import dev.torc.cluster.copies.DiskWatch;
-import dev.torc.cluster.hint.HintedHandoff;
-import dev.torc.cluster.reaping.Baselines;
-import dev.torc.cluster.reaping.ElementSweep;
-import dev.torc.cluster.reaping.Reaper;
-import dev.torc.cluster.recovery.CatchUp;
-import dev.torc.cluster.recovery.CatchUpConfig;
-import dev.torc.cluster.recovery.LossWatch;
+import dev.torc.cluster.batch.LedgerState;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.fitness.AwaitedHints;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.storage.slot.ProofState;
-import dev.torc.cluster.topology.GivenSlots;
-import dev.torc.cluster.topology.MoveWatch;
-import dev.torc.cluster.topology.NewSlots;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.upkeep.BackgroundTask;
-import java.util.ArrayList;
+import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/** The background tasks of a node, with intervals that fit the simulation. */
-final class SimTasks {
-  /** Longer version vectors are shortened. */
-  private static final int MOST_ENTRIES = 2;
+/** Connects the background tasks of one process with its simulated node. */
+final class SimTasks extends MemoryTaskHost {
+  private final SimNode node;
+  private final SimCluster cluster;
+  private final Consumer<Progress> progress;
+  private ProofState proof = ProofState.NONE;
+  private AwaitedHints.State awaitedHints = AwaitedHints.State.NONE;
+  private long differingBatches;
 
-  private SimTasks() {}
+  SimTasks(SimNode node) {
+    super(node.disk().store());
+    this.node = node;
+    this.cluster = node.cluster();
+    this.progress = cluster.mutant().watch(node.topology()::onProgress);
+  }
 
-  /**
-   * @param ceiling a clock reading that the node has not reached yet
-   * @param progress gets what the node knows of slots that are moving
-   * @param proof gets what the node knows of slots that have lost synced writes
-   */
-  static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress,
-      Consumer<ProofState> proof) {
-    Supplier<List<Integer>> counts = () -> cluster.replicaCounts().inUse();
-    var config = new CatchUpConfig(4, 300, 20_000, SimConfig.COORDINATOR.timeoutMillis(),
-        SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
-    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), counts, disk.store().disks()::known,
-        state -> {});
-    var tasks = new ArrayList<>(List.of(
-        new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
-        new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, cluster::replicasOf,
-            tally -> {}),
-        new LossWatch(disk.store(), counts, peer -> hasLostSlots(cluster, peer),
-            proof.andThen(catchUp::onProof)),
-        new DiskWatch(disk.store().disks()::known, SimConfig.COORDINATOR.timeoutMillis(),
-            peer -> disk.directory().onOutdated()),
-        catchUp, new LedgerWatch(disk.ledger()),
-        new Reaper(cluster.mutant().reaping(cluster.config().reaping()), cluster::replicasOf)));
-    if (!cluster.oracle().followsAll()) {
-      tasks.add(new ElementSweep(0));
-    }
-    if (cluster.moves()) {
-      tasks.add(new Baselines(cluster.mutant().reaping(cluster.config().reaping()), cluster::replicasOf, MOST_ENTRIES));
-      tasks.addAll(List.of(new NewSlots(disk.store(), counts),
-          new GivenSlots(disk.store().trees(), cluster::replicasOf, 1 << 20),
-          new MoveWatch(counts, SimLinks.NOTICE_MILLIS, cluster.mutant().watch(progress))));
-    }
-    return tasks;
+  List<BackgroundTask> all() {
+    return tasks(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS,
+        cluster.mutant().reaping(cluster.config().reaping()));
+  }
+
+  ProofState proof() {
+    return proof;
+  }
+
+  AwaitedHints.State awaitedHints() {
+    return awaitedHints;
+  }
+
+  void onEvent(Effect.Event event) {
+    differingBatches += event == Effect.Event.BATCH_ABORTED_DIFFERING ? 1 : 0;
+  }
+
+  @Override
+  public LedgerState ledger() {
+    return node.disk().ledger();
+  }
+
+  @Override
+  public Fitness diskFitness() {
+    return node.disk().fitness();
+  }
+
+  @Override
+  public long differences() {
+    return node.disk().ledger().figures().differences() + differingBatches;
+  }
+
+  @Override
+  public int replicasOf(Key key) {
+    return cluster.replicasOf(key);
+  }
+
+  @Override
+  public List<Integer> replicaCounts() {
+    return cluster.replicaCounts().inUse();
   }
 
   /** Stands for the fitness that gossip spreads. */
-  private static boolean hasLostSlots(SimCluster cluster, NodeId peer) {
-    var node = cluster.node(cluster.indexOf(peer));
-    var store = node.disk().store();
+  @Override
+  public boolean isCatchingUp(NodeId peer) {
+    var store = cluster.node(cluster.indexOf(peer)).disk().store();
     return store != null && store.isCatchingUp() && cluster.oracle().slots().stream()
         .anyMatch(slot -> store.needsProof(slot) && cluster.ring().preferenceList(slot).isOwner(peer));
+  }
+
+  @Override
+  public void onExpired(KeyEvent event) {
+    cluster.expiries().onAnnounced(event.key());
+    var sent = new Expired(event.key(), node.moment().wallMillis());
+    cluster.nodes().stream().filter(peer -> !peer.equals(node))
+        .forEach(peer -> cluster.network().sendNotice(node, peer, () -> peer.tasks().onExpiredAtPeer(sent)));
+  }
+
+  @Override
+  public Bytes beginRemoval(Key key) {
+    return cluster.expiries().beginRemoval(key, cluster.kernel().now());
+  }
+
+  @Override
+  public void onAwaitedHints(AwaitedHints.State state) {
+    awaitedHints = state;
+  }
+
+  @Override
+  public void onProof(ProofState state) {
+    proof = state;
+  }
+
+  @Override
+  public void onProgress(Progress latest) {
+    progress.accept(latest);
+  }
+
+  @Override
+  public void onOutdated(NodeId peer) {
+    node.directory().onOutdated();
   }
 }

@@ -57,12 +57,7 @@ public final class SimWaiters implements BlockedClients.Shared, KeyEvents {
   }
 
   private void post(SimNode to, Consumer<BlockedClients> notice) {
-    var kernel = node.cluster().kernel();
-    if (!kernel.happens(node.cluster().config().loss())) {
-      long millis = node.cluster().network().delayMillis(node.index(), to.index());
-      kernel.after(millis + (node.cluster().isExact() ? 0 : kernel.between(1, 20)),
-          () -> to.whenAwake(() -> to.waiters().change(notice)));
-    }
+    node.cluster().network().sendNotice(node, to, () -> to.waiters().change(notice));
   }
 
   @Override

@@ -18,7 +18,8 @@ final class Wire {
 
   private final SimKernel kernel;
   private final Queue<Large> large = new ArrayDeque<>();
-  private long delayMillis;
+  private long distanceMillis;
+  private long detourMillis;
   private long megabits;
   private long freeAtMicros;
   private long lastArrivalMillis;
@@ -30,12 +31,14 @@ final class Wire {
 
   /** @param megabitsPerSecond 0 for no limit */
   void set(long millis, long megabitsPerSecond) {
-    delayMillis = millis;
+    distanceMillis = millis;
     megabits = megabitsPerSecond;
   }
 
+  void setDetour(long millis) { detourMillis = millis; }
+
   long delayMillis() {
-    return delayMillis;
+    return distanceMillis + detourMillis;
   }
 
   /** @param onBytes runs whenever a part of the message has arrived, except for the last one */
@@ -68,9 +71,9 @@ final class Wire {
     long beginMicros = Math.max(freeAtMicros, 1_000 * kernel.now());
     freeAtMicros = beginMicros + (megabits == 0 ? 0 : 8L * bytes / megabits);
     for (long micros = beginMicros + PROGRESS_MICROS; micros < freeAtMicros; micros += PROGRESS_MICROS) {
-      kernel.after(micros / 1_000 + delayMillis - kernel.now(), onBytes);
+      kernel.after(micros / 1_000 + delayMillis() - kernel.now(), onBytes);
     }
-    lastArrivalMillis = Math.max(lastArrivalMillis, freeAtMicros / 1_000 + delayMillis);
+    lastArrivalMillis = Math.max(lastArrivalMillis, freeAtMicros / 1_000 + delayMillis());
     kernel.after(lastArrivalMillis - kernel.now(), onArrival);
   }
 }

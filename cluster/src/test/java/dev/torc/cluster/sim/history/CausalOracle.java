@@ -60,10 +60,6 @@ public final class CausalOracle {
     keys.forEach(this::of);
   }
 
-  public boolean followsAll() {
-    return !rests && leftOut.isEmpty();
-  }
-
   public boolean follows(Key key) {
     return !rests && !key.isElement() && !leftOut.contains(key);
   }

@@ -16,4 +16,9 @@ public final class Seeds {
     return LongStream.iterate(1, seed -> seed + 1).filter(fits).skip(Long.getLong("sim.from", 1) - 1)
         .limit(Integer.getInteger("sim.seeds", usualCount));
   }
+
+  /** The seeds that a search for a mutant may try. No property changes them. */
+  public static LongStream ofSearch(int maxCount, LongPredicate fits) {
+    return LongStream.iterate(1, seed -> seed + 1).filter(fits).limit(maxCount);
+  }
 }

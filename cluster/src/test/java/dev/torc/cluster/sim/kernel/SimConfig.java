@@ -26,12 +26,13 @@ import java.util.SplittableRandom;
  * @param storms whether many clients use one node at once
  * @param activeMillis how long clients send requests and faults occur. For some seeds this is long enough that
  *   deletions are removed
+ * @param drawsThreads whether each node draws its event loops and shards. Otherwise it has one of each
  */
 public record SimConfig(int nodes, int replicas, Sync sync, double loss, double doubled, double tail, boolean crashes,
     boolean powerCuts,
     boolean diskErrors, boolean cuts, boolean pauses, boolean clockJumps, int clients,
     int thinkMillis, int keys, int centers, boolean partitions, boolean clogs, long noticeMillis, boolean storms,
-    boolean diskLoss, boolean farJumps, long activeMillis) {
+    boolean diskLoss, boolean farJumps, long activeMillis, boolean drawsThreads) {
 
   public enum Sync {
     ALWAYS,
@@ -74,8 +75,10 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
    */
   public ReapingConfig reaping() {
     long timeout = COORDINATOR.timeoutMillis();
-    return new ReapingConfig(farJumps ? NEVER_MILLIS : 3 * timeout + SKEW_MILLIS, timeout + 2 * SKEW_MILLIS, 500,
-        timeout, 3);
+    // A short run with clients reaps only after its faults. Frequent rounds would be half of its messages.
+    long intervalMillis = clients > 0 && activeMillis <= ACTIVE_MILLIS ? 2_000 : 500;
+    return new ReapingConfig(farJumps ? NEVER_MILLIS : 3 * timeout + SKEW_MILLIS, timeout + 2 * SKEW_MILLIS,
+        intervalMillis, timeout, 3);
   }
 
   public static SimConfig of(long seed) {
@@ -90,7 +93,7 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
         !calm && random.nextInt(3) == 0, !calm && random.nextInt(2) > 0, 2 + random.nextInt(5),
         new int[] {20, 60, 120}[random.nextInt(3)], 1 + random.nextInt(5), 1 + random.nextInt(2),
         !calm && random.nextInt(3) == 0, !calm && random.nextInt(3) == 0,
-        new long[] {400, 1_500, 4_000}[random.nextInt(3)], random.nextInt(8) == 0, false, false, ACTIVE_MILLIS);
+        new long[] {400, 1_500, 4_000}[random.nextInt(3)], random.nextInt(8) == 0, false, false, ACTIVE_MILLIS, true);
     boolean losesDisks = random.nextInt(3) > 0 && config.powerCuts;
     boolean farJumps = config.clockJumps && random.nextInt(2) == 0;
     return config.with(losesDisks && !farJumps, farJumps, random.nextInt(8) == 0 ? LONG_MILLIS : ACTIVE_MILLIS);
@@ -104,7 +107,7 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
    */
   public static SimConfig calm(int nodes, Sync sync, long noticeMillis) {
     return new SimConfig(nodes, 3, sync, 0, 0, 0, false, false, false, false, false, false, 0, 0, 1, 1, false, false,
-        noticeMillis, false, false, false, ACTIVE_MILLIS);
+        noticeMillis, false, false, false, ACTIVE_MILLIS, false);
   }
 
   /** Whether there are no faults, except for slow disks. */
@@ -128,34 +131,40 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
     return new SimConfig(nodes, replicas, Sync.ALWAYS, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts,
         pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, false, false,
-        activeMillis);
+        activeMillis, drawsThreads);
   }
 
   public SimConfig lasting(long millis) {
     return with(diskLoss, farJumps, millis);
   }
 
+  public SimConfig drawingThreads() {
+    return new SimConfig(nodes, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
+        clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
+        activeMillis, true);
+  }
+
   public SimConfig withNodes(int count) {
     return new SimConfig(count, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
-        activeMillis);
+        activeMillis, drawsThreads);
   }
 
   public SimConfig withCenters(int count) {
     return new SimConfig(nodes, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, count, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
-        activeMillis);
+        activeMillis, drawsThreads);
   }
 
   public SimConfig withReplicas(int count) {
     return new SimConfig(nodes, count, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
-        activeMillis);
+        activeMillis, drawsThreads);
   }
 
   private SimConfig with(boolean losesDisks, boolean jumpsFar, long active) {
     return new SimConfig(nodes, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, losesDisks,
-        jumpsFar, active);
+        jumpsFar, active, drawsThreads);
   }
 }

@@ -1,11 +1,12 @@
 package dev.torc.cluster.sim.kernel;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
-import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 
 /**
  * Time, random numbers and the order of events. A run depends on nothing else besides the code. There is one thread and
@@ -21,7 +22,7 @@ public final class SimKernel {
   }
 
   private final PriorityQueue<Event> events = new PriorityQueue<>();
-  private final SplittableRandom random;
+  private final Map<String, Integer> streams = new HashMap<>();
   private final List<String> trace = new ArrayList<>();
   private final long seed;
   private final boolean tracing;
@@ -30,9 +31,12 @@ public final class SimKernel {
   private long happened;
 
   public SimKernel(long seed, boolean tracing) {
-    this.random = new SplittableRandom(seed * 0x9e3779b97f4a7c15L);
     this.seed = seed;
     this.tracing = tracing;
+  }
+
+  public long seed() {
+    return seed;
   }
 
   /** Milliseconds since the start. */
@@ -40,30 +44,14 @@ public final class SimKernel {
     return now;
   }
 
-  public RandomGenerator random() {
-    return random;
+  /** The numbers depend only on the seed and on these arguments. */
+  public RandomStream stream(String purpose, long number) {
+    return new RandomStream(seed, purpose, number);
   }
 
-  /** A generator for one purpose. Its numbers do not depend on how many numbers other purposes use. */
-  public RandomGenerator split() {
-    return random.split();
-  }
-
-  /**
-   * A generator that does not change the other random numbers of a seed. New parts of the simulation use it, so that
-   * old seeds keep their meaning.
-   */
-  public RandomGenerator stream(String purpose, int number) {
-    return new SplittableRandom((seed * 31 + purpose.hashCode()) * 0x9e3779b97f4a7c15L + number);
-  }
-
-  public boolean happens(double probability) {
-    return random.nextDouble() < probability;
-  }
-
-  /** A random number from {@code low} to {@code high}, both included. */
-  public long between(long low, long high) {
-    return random.nextLong(low, high + 1);
+  /** The stream of one more part with this purpose. */
+  public RandomStream nextStream(String purpose) {
+    return stream(purpose, streams.merge(purpose, 1, Integer::sum));
   }
 
   public void after(long millis, Runnable what) {
@@ -85,6 +73,13 @@ public final class SimKernel {
       event.what.run();
     }
     now = time;
+  }
+
+  /** Runs until the condition holds, but no longer than the limit. It is tested after each interval. */
+  public void await(long maxMillis, long intervalMillis, BooleanSupplier isDone) {
+    for (long end = now + maxMillis; now < end && !isDone.getAsBoolean();) {
+      runUntil(Math.min(end, now + intervalMillis));
+    }
   }
 
   public void trace(Supplier<String> line) {

@@ -9,16 +9,17 @@ import dev.torc.cluster.sim.Sickness;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.workload.CounterWorkload;
 import dev.torc.cluster.sim.workload.PipelineWorkload;
 import dev.torc.cluster.sim.workload.QueueWorkload;
 import dev.torc.cluster.sim.workload.RepeatingWorkload;
 import dev.torc.cluster.sim.workload.SortedSetWorkload;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,19 +29,16 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Removes one safety mechanism at a time and checks that the simulation finds each mutant. {@link KnownBad} has the
- * invariant that each mutant breaks, and the resource {@link #SEEDS} the seed. The same seeds pass without a mutant.
- *
- * <p>
- * A change of the simulation changes what a seed does. Then the test fails, and {@link MutantSearch} finds another
- * seed.
+ * invariant that each mutant breaks, and where it is sought. The search tries seeds in order until one kills the
+ * mutant. The same seed must pass without it.
  */
 @Tag("system")
 class KnownBadTest {
-  /** Each line has the name of a mutant, a space, and the seed that finds it. */
-  static final String SEEDS = "/sim/known-bad-seeds.txt";
+  private static final int MAX_SEEDS = 200;
+  private static final Set<List<?>> CHECKED = ConcurrentHashMap.newKeySet();
 
-  /** What a mutant needs to be found. */
-  enum Run {
+  /** The clients of a run whose faults the seed draws. */
+  enum Run implements Trial {
     STRINGS,
     MOVES,
     COMMANDS,
@@ -53,8 +51,8 @@ class KnownBadTest {
     REQUIREMENTS,
     WRONG_CLOCK;
 
-    /** Whether the laws of the workload hold under the faults of this seed. */
-    boolean fits(long seed) {
+    @Override
+    public boolean fits(long seed) {
       return switch (this) {
         case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES, REQUIREMENTS -> true;
         case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
@@ -63,7 +61,8 @@ class KnownBadTest {
       };
     }
 
-    Map<Invariant, String> broken(Mutant mutant, long seed) {
+    @Override
+    public Map<Invariant, String> broken(Mutant mutant, long seed) {
       return switch (this) {
         case STRINGS, MOVES -> Simulation.run(seed, mutant, false, this == MOVES).broken();
         case COMMANDS -> CollectionSimulation.runCommands(seed, mutant, null);
@@ -82,37 +81,43 @@ class KnownBadTest {
   enum KnownBad {
     ONE_IS_A_WRITE_QUORUM(Invariant.READS_SEE_WRITES, ShellMutants.OneIsAWriteQuorum::new),
     ONE_IS_A_READ_QUORUM(Invariant.READS_SEE_WRITES, ShellMutants.OneIsAReadQuorum::new),
-    COUNTS_DUPLICATES(Invariant.ACKNOWLEDGED_BY_ENOUGH, ShellMutants.CountsDuplicates::new),
+    COUNTS_DUPLICATES(Invariant.ACKNOWLEDGED_BY_ENOUGH, ShellMutants.CountsDuplicates::new, Need.DUPLICATES,
+        Need.LOST_MESSAGES),
     FORGETS_THE_DATABASE(Invariant.ACKNOWLEDGED_BY_ENOUGH, ShellMutants.ForgetsTheDatabase::new),
     REUSES_IDS(Invariant.BATCH_HAS_ONE_OUTCOME, ShellMutants.ReusesIds::new),
     SESSION_READS_WHAT_COMES(Invariant.SESSIONS_SEE_WHAT_THEY_SAW, BoundMutants.AnswersWithWhatItHas::new),
-    SESSION_TAKES_ABSENCE_FOR_REAPED(Invariant.SESSIONS_SEE_WHAT_THEY_SAW, BoundMutants.TakesAbsenceForReaped::new),
+    SESSION_TAKES_ABSENCE_FOR_REAPED(Invariant.SESSIONS_SEE_WHAT_THEY_SAW, BoundMutants.TakesAbsenceForReaped::new,
+        NamedSchedule.ISOLATED_AND_AHEAD),
     SESSION_WRITES_BLINDLY(Invariant.SESSIONS_SEE_WHAT_THEY_SAW, BoundMutants.WritesWithoutTheSession::new),
     ANSWERS_WITH_WHAT_IT_HAS(Invariant.AFTER_IS_SEEN, BoundMutants.AnswersWithWhatItHas::new),
-    BELIEVES_THE_CLOCK(Invariant.STALENESS_IS_TRUE, BoundMutants.BelievesTheClock::new),
-    CONFIRMS_WHAT_IS_ABSENT(Invariant.CONFIRMED_IS_HELD, BoundMutants.ConfirmsWhatIsAbsent::new),
-    CONFIRMS_UNSYNCED(Invariant.CONFIRMED_IS_HELD, BoundMutants.ConfirmsUnsynced::new),
-    ANSWERS_BEFORE_REPAIR(Invariant.READS_ARE_MONOTONIC, ShellMutants.AnswersBeforeRepair::new),
-    JOINS_A_RUNNING_READ(Invariant.READS_SEE_WRITES, ReplyMutants.JoinsWhatRuns::ofReads),
-    JOINS_A_RUNNING_WRITE(Invariant.REPLACED_BY_A_LATER_WRITE, ReplyMutants.JoinsWhatRuns::ofWrites),
+    BELIEVES_THE_CLOCK(Invariant.STALENESS_IS_TRUE, BoundMutants.BelievesTheClock::new,
+        NamedSchedule.ISOLATED_AND_AHEAD),
+    CONFIRMS_WHAT_IS_ABSENT(Invariant.CONFIRMED_IS_HELD, BoundMutants.ConfirmsWhatIsAbsent::new, Need.BUSY_CLIENTS,
+        Need.LOST_MESSAGES),
+    CONFIRMS_UNSYNCED(Invariant.CONFIRMED_IS_HELD, BoundMutants.ConfirmsUnsynced::new, Need.BUSY_CLIENTS,
+        Need.UNSYNCED_WRITES),
+    ANSWERS_BEFORE_REPAIR(Invariant.READS_ARE_MONOTONIC, ShellMutants.AnswersBeforeRepair::new, Need.BUSY_CLIENTS,
+        Need.LOST_MESSAGES),
+    JOINS_A_RUNNING_READ(Invariant.READS_SEE_WRITES, ReplyMutants.JoinsWhatRuns::ofReads, Need.HOT_KEY),
+    JOINS_A_RUNNING_WRITE(Invariant.REPLACED_BY_A_LATER_WRITE, ReplyMutants.JoinsWhatRuns::ofWrites, Need.HOT_KEY),
     TAKES_VERSIONS_FOR_RECORDS(Invariant.NO_SIBLING_LOST, ShellMutants.TakesVersionsForRecords::new),
     FORWARDS_AGAIN(Invariant.APPLIED_ONCE, ShellMutants.ForwardsAgain::new),
     TAKES_LATE_MESSAGES(Invariant.LATE_IS_REFUSED,
-        ShellMutants.TakesLateMessages::new),
+        ShellMutants.TakesLateMessages::new, Need.LATE_MESSAGES),
     REFUSES_WHAT_IS_UNCERTAIN(Invariant.REFUSED_IS_NOT_APPLIED,
         ShellMutants.RefusesWhatIsUncertain::new),
     TAKES_WHATEVER_COMES(Invariant.QUEUES_ARE_BOUNDED,
-        ShellMutants.TakesWhateverComes::new),
+        ShellMutants.TakesWhateverComes::new, Need.STORMS),
     SCANS_ITSELF(Invariant.SCANS_FIND_ALL,
         ShellMutants.ScansItself::new),
     ANSWERS_BEFORE_SYNC(Invariant.ACKNOWLEDGED_IS_KEPT,
-        StoreMutants.AnswersBeforeSync::new),
+        StoreMutants.AnswersBeforeSync::new, NamedSchedule.POWER_CUT_OF_ALL),
     RULE_1_IMPLIED_DOTS(Invariant.NO_SIBLING_LOST,
         StoreMutants.ImpliedDots::new),
     RULE_2_KEEPS_ITS_ACTORS(Invariant.NO_SIBLING_LOST,
-        StoreMutants.KeepsItsActors::new),
+        StoreMutants.KeepsItsActors::new, Need.UNSYNCED_WRITES, Need.POWER_CUTS, Need.DISK_ERRORS, Need.BUSY_CLIENTS),
     RULE_2_UNREADABLE_IS_ABSENT(Invariant.READS_SEE_WRITES,
-        StoreMutants.UnreadableIsAbsent::new),
+        StoreMutants.UnreadableIsAbsent::new, Need.DISK_ERRORS, Need.BUSY_CLIENTS, Need.THREE_REPLICAS),
     RULE_3_SENDS_A_LONE_SIBLING(Invariant.NO_SIBLING_LOST,
         ShellMutants.SendsALoneSibling::new),
     RULE_4_DOTS_FROM_THE_WALL(Invariant.NO_SIBLING_LOST,
@@ -120,55 +125,63 @@ class KnownBadTest {
     RULE_5_BLIND_SUPERSEDES_NOTHING(Invariant.NOTHING_SUPERSEDED_RETURNS,
         StoreMutants.BlindSupersedesNothing::new),
     RULE_6_FOLDS_WITHOUT_BOUND(Invariant.CLOCKS_STAY_WITHIN_SKEW,
-        StoreMutants.FoldsWithoutBound::new),
+        StoreMutants.FoldsWithoutBound::new, Need.FAR_CLOCKS),
     RULE_7_BELIEVES_FORGED_CONTEXTS(Invariant.NO_SIBLING_LOST,
-        StoreMutants.BelievesForgedContexts::new),
+        StoreMutants.BelievesForgedContexts::new, NamedSchedule.ISOLATED_AND_AHEAD),
     RULE_8_DROPS_WHAT_EXPIRED(Invariant.NOTHING_SUPERSEDED_RETURNS,
         StoreMutants.DropsWhatExpired::new),
     RULE_9_PRUNES_LIVE_ACTORS(Invariant.NOTHING_SUPERSEDED_RETURNS,
         StoreMutants.PrunesLiveActors::new),
     REAPS_WITHOUT_GRACE(Invariant.NOTHING_SUPERSEDED_RETURNS,
-        StoreMutants.ReapsWithoutGrace::new),
+        StoreMutants.ReapsWithoutGrace::new, Need.LATE_MESSAGES, Need.REAPING),
     REAPS_BY_AGE(Invariant.NOTHING_SUPERSEDED_RETURNS,
         StoreMutants.ReapsByAge::new),
-    REAPS_WHAT_IS_ALIVE(Invariant.REAPED_IS_DELETED_EVERYWHERE, ReapMutants.ReapsWhatIsAlive::new),
-    REAPS_ON_THE_FIRST_WORD(Invariant.REAPED_IS_DELETED_EVERYWHERE, ReapMutants.AgreesWithTheFirst::new),
+    REAPS_WHAT_IS_ALIVE(Invariant.REAPED_IS_DELETED_EVERYWHERE, ReapMutants.ReapsWhatIsAlive::new, Need.REAPING),
+    REAPS_ON_THE_FIRST_WORD(Invariant.REAPED_IS_DELETED_EVERYWHERE, ReapMutants.AgreesWithTheFirst::new,
+        Need.LOST_MESSAGES, Need.REAPING),
     MERGES_NO_TOMBSTONES(Invariant.NO_SIBLING_LOST,
         StoreMutants.MergesNoTombstones::new),
     MERGES_INTO_OUTLINES(Invariant.REPLICAS_CONVERGE, StoreMutants.MergesIntoOutlines::new),
     TREES_NOTE_NO_MERGES(Invariant.TREES_ARE_OF_THE_RECORDS, TreeMutants.NotesNoMerges::new),
-    SEES_NO_DIFFERENCE(Invariant.REPLICAS_CONVERGE, TreeMutants.SeesNoDifference::new),
-    LISTS_NOTHING(Invariant.REPLICAS_CONVERGE, TreeMutants.ListsNothing::new),
+    SEES_NO_DIFFERENCE(Invariant.REPLICAS_CONVERGE, TreeMutants.SeesNoDifference::new, Need.LOST_MESSAGES),
+    LISTS_NOTHING(Invariant.REPLICAS_CONVERGE, TreeMutants.ListsNothing::new, Need.LOST_MESSAGES),
     LAST_WRITE_WINS(Invariant.NO_SIBLING_LOST,
         StoreMutants.LastWriteWins::new),
 
     RECOVERY_COMES_BACK_AS_IT_WAS(Invariant.COMMANDS_ARE_SERIALIZABLE, RecoveryMutants.ComesBackAsItWas::new,
-        Run.COMMANDS),
+        NamedSchedule.LOST_DISK_IN_MAJORITY),
 
-    FAST_PATH_OF_A_MAJORITY(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.FastPathOfAMajority::new, Run.COMMANDS),
-    VOTES_BEFORE_THE_SYNC(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesBeforeTheSync::new, Run.COMMANDS),
-    ABORTS_WITHOUT_EVIDENCE(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.DeniesItsVote::new, Run.COMMANDS),
+    FAST_PATH_OF_A_MAJORITY(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.FastPathOfAMajority::new, Run.COMMANDS,
+        Need.BUSY_CLIENTS, Need.LOST_MESSAGES),
+    VOTES_BEFORE_THE_SYNC(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesBeforeTheSync::new,
+        NamedSchedule.POWER_CUTS_BESIDE_BATCHES),
+    ABORTS_WITHOUT_EVIDENCE(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.DeniesItsVote::new, Run.COMMANDS,
+        Need.BUSY_CLIENTS, Need.LOST_MESSAGES),
     COMMITS_WITHOUT_MAJORITIES(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ClaimsAVote::new, Run.COMMANDS),
-    IGNORES_WHAT_IS_ACCEPTED(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.HidesWhatItHasAccepted::new, Run.COMMANDS),
+    IGNORES_WHAT_IS_ACCEPTED(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.HidesWhatItHasAccepted::new, Run.COMMANDS,
+        Need.BUSY_CLIENTS, Need.LOST_MESSAGES),
     TAKES_ANY_FINGERPRINT(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.TakesAnyFingerprint::new, Run.COMMANDS),
 
     BATCH_MISSES_A_PLAIN_WRITE(Invariant.STRONG_SEES_WRITES, BatchMutants.TakesAnyFingerprint::new),
-    LOCKS_ONLY_WRITTEN_KEYS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.LocksOnlyWrittenKeys::new, Run.COMMANDS),
+    LOCKS_ONLY_WRITTEN_KEYS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.LocksOnlyWrittenKeys::new,
+        NamedSchedule.WRITE_SKEW),
     CHECKS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ChecksPastLocks::new, Run.COMMANDS),
     KEEPS_NO_REPLIES(Invariant.APPLIED_ONCE, BatchMutants.KeepsNoReplies::new, Run.COMMANDS),
     NEVER_FORGETS(Invariant.NO_LOCK_STAYS, BatchMutants.NeverForgets::new, Run.COMMANDS),
-    READS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ReadsPastLocks::new, Run.COMMANDS),
+    READS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ReadsPastLocks::new, Run.COMMANDS,
+        Need.BUSY_CLIENTS),
 
     HINT_COUNTS_AT_A_QUORUM(Invariant.ACKNOWLEDGED_BY_ENOUGH,
         HintMutants.CountsAtAQuorum::new),
     SLOPPY_IS_ONE(Invariant.SLOPPY_IS_QUORUM, HintMutants.SloppyIsOne::new),
     TAKES_LATE_FOR_SILENT(Invariant.SLOPPY_IS_QUORUM, HintMutants.TakesLateForSilent::new),
-    TAKES_FAR_FOR_SILENT(Invariant.DISTANCE_IS_NO_FAULT, HintMutants.TakesLateForSilent::new, Run.REQUIREMENTS),
+    TAKES_FAR_FOR_SILENT(Invariant.DISTANCE_IS_NO_FAULT, HintMutants.TakesLateForSilent::new, Run.REQUIREMENTS,
+        Need.NO_FAULT),
     TAKES_ONE_FOR_A_SLOPPY_QUORUM(Invariant.READS_SEE_WRITES, HintMutants.TakesOneForASloppyQuorum::new),
     HINT_DROPPED_UNDER_WAY(Invariant.HINTS_REACH_THEIR_OWNER,
         HintMutants.DropsWhatIsUnderWay::new),
     HINT_DROPPED_BEFORE_SYNC(Invariant.HINTS_REACH_THEIR_OWNER,
-        BoundMutants.ConfirmsUnsynced::new),
+        BoundMutants.ConfirmsUnsynced::new, Need.UNSYNCED_WRITES),
     HINT_DELIVERED_TO_SOMEBODY_ELSE(Invariant.HINTS_REACH_THEIR_OWNER,
         HintMutants.DeliversToSomebodyElse::new),
     HINT_NEVER_DROPPED(Invariant.HINTS_DRAIN, VersionMutants.LetsNoHintGo::new),
@@ -179,30 +192,35 @@ class KnownBadTest {
     TAKES_CLOCKS_FOR_EQUAL(Invariant.HONEST_CONTEXTS_ARE_TAKEN, VersionMutants.TakesClocksForEqual::new),
 
     ANSWERS_TWICE(Invariant.ANSWERED_ONCE, ReplyMutants.AnswersTwice::new),
-    STAMPS_TWICE(Invariant.COMMANDS_ARE_SERIALIZABLE, ReplyMutants.StampsTwice::new, Run.COMMANDS),
-    HEARS_OF_NO_LATER_WRITE(Invariant.LATER_WRITE_IS_SHOWN, ReplyMutants.HearsOfNoLaterWrite::new),
+    STAMPS_TWICE(Invariant.COMMANDS_ARE_SERIALIZABLE, ReplyMutants.StampsTwice::new, Run.COMMANDS, Need.KEPT_WRITES,
+        Need.BUSY_CLIENTS),
+    HEARS_OF_NO_LATER_WRITE(Invariant.LATER_WRITE_IS_SHOWN, ReplyMutants.HearsOfNoLaterWrite::new,
+        NamedSchedule.SLOW_AFTER_MISSED_WRITE),
     IS_ONE_ANSWER_LATE(Invariant.ANSWERS_BELONG, ReplyMutants.IsOneAnswerLate::new),
     NEVER_TRUSTS_AGAIN(Invariant.RECOVERS, ReplyMutants.NeverTrustsAgain::new),
     NEVER_GIVES_UP(Invariant.NOTHING_STAYS_OPEN, ReplyMutants.NeverGivesUp::new),
     RUNS_OUT_OF_CHANCE(Invariant.NEVER_THROWS, ReplyMutants.RunsOutOfChance::new),
-    MOVES_IN_ONE_STEP(Invariant.READS_SEE_WRITES, MovingMutants.MovesInOneStep::new, Run.MOVES),
-    HANDS_OVER_TOO_SOON(Invariant.RECOVERS, MovingMutants.HandsOverTooSoon::new, Run.MOVES),
+    MOVES_IN_ONE_STEP(Invariant.READS_SEE_WRITES, MovingMutants.MovesInOneStep::new, Run.MOVES, Need.BUSY_CLIENTS),
+    HANDS_OVER_TOO_SOON(Invariant.RECOVERS, MovingMutants.HandsOverTooSoon::new, Run.MOVES, Need.NO_FAULT),
     NEW_OWNER_COPIES_NOTHING(Invariant.RECOVERS, RecoveryMutants.CopiesNothing::new, Run.MOVES),
     DROPS_AT_ONCE(Invariant.HINTS_REACH_THEIR_OWNER, MovingMutants.DropsAtOnce::new, Run.MOVES),
     FORGETS_WHAT_IS_DELETED(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.ForgetsWhatIsDeleted::new,
         Run.ELEMENTS),
     REPEATS_THE_SUM_OF_A_PAGE(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.RepeatsTheSumOfAPage::new,
-        Run.ELEMENTS),
-    HAS_ONE_SUM(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.HasOneSum::new, Run.SORTED_SETS),
+        Run.ELEMENTS, Need.BUSY_CLIENTS, Need.LOST_MESSAGES),
+    HAS_ONE_SUM(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.HasOneSum::new, Run.SORTED_SETS, Need.BUSY_CLIENTS,
+        Need.LOST_MESSAGES),
     KEEPS_FIRST_SCORE(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.KeepsFirstScore::new, Run.SORTED_SETS),
     DELETES_WITH_A_TOMBSTONE(Invariant.COUNTERS_ARE_RIGHT, CounterMutants.DeletesWithATombstone::new, Run.COUNTERS),
     SHARES_ONE_TOTAL(Invariant.COUNTERS_ARE_RIGHT, CounterMutants.SharesOneTotal::new, Run.COUNTERS),
     HIDES_WHAT_IS_UNSEEN(Invariant.COUNTERS_ARE_RIGHT, CollectionMutants.HidesWhatIsUnseen::new, Run.COUNTERS),
     STARTS_ALL_AT_ONCE(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.StartsAllAtOnce::new, Run.PIPELINES),
-    FORGETS_WEAK_WRITES(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.ForgetsWeakWrites::new, Run.PIPELINES),
+    FORGETS_WEAK_WRITES(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.ForgetsWeakWrites::new, Run.PIPELINES,
+        Need.KEPT_WRITES, Need.BUSY_CLIENTS),
     FOLLOWS_ITS_OWN_CLOCK(Invariant.NOTHING_ENDS_EARLY, ShellMutants.FollowsItsOwnClock::new, Run.WRONG_CLOCK),
     MERGES_POPS(Invariant.ITEMS_ARE_TAKEN_ONCE, PathMutants.MergesPops::new, Run.QUEUES),
-    MERGES_AT_ANY_LEVEL(Invariant.COMMANDS_ARE_SERIALIZABLE, PathMutants.MergesAtAnyLevel::new, Run.COMMANDS),
+    MERGES_AT_ANY_LEVEL(Invariant.COMMANDS_ARE_SERIALIZABLE, PathMutants.MergesAtAnyLevel::new, Run.COMMANDS,
+        Need.BUSY_CLIENTS),
     TAKES_A_MAJORITY_FOR_ALL(Invariant.ALL_ASKS_EVERY_REPLICA, RequirementMutants.TakesAMajorityForAll::new,
         Run.REQUIREMENTS),
     ORDERS_AT_A_MAJORITY(Invariant.COMMANDS_SEE_WRITES, RequirementMutants.OrdersAtAMajority::new, Run.REQUIREMENTS),
@@ -216,52 +234,43 @@ class KnownBadTest {
 
     final Invariant broken;
     final Supplier<Mutant> mutant;
-    final Run run;
+    final Trial trial;
+    final List<Need> needs;
 
-    KnownBad(Invariant broken, Supplier<Mutant> mutant) {
-      this(broken, mutant, Run.STRINGS);
+    KnownBad(Invariant broken, Supplier<Mutant> mutant, Need... needs) {
+      this(broken, mutant, Run.STRINGS, needs);
     }
 
-    KnownBad(Invariant broken, Supplier<Mutant> mutant, Run run) {
+    KnownBad(Invariant broken, Supplier<Mutant> mutant, Trial trial, Need... needs) {
       this.broken = broken;
       this.mutant = mutant;
-      this.run = run;
+      this.trial = trial;
+      this.needs = List.of(needs);
     }
 
-    boolean isShownBy(long seed) {
-      return seed > 0 && run.fits(seed) && mutant.get().breaks(broken, it -> run.broken(it, seed));
+    boolean fits(long seed) {
+      return trial.fits(seed) && needs.stream().allMatch(need -> need.isMetBy(seed));
+    }
+
+    boolean isKilledBy(long seed) {
+      return mutant.get().breaks(broken, it -> trial.broken(it, seed));
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void isFoundOut(KnownBad bad) throws IOException {
-    long known = seeds().getOrDefault(bad.name(), 0L);
-    assertThat(bad.isShownBy(known)).withFailMessage(
-        "%s does not break %s under seed %d. This command finds and writes a seed for each such mutant:%n%s", bad,
-        bad.broken, known, MutantSearch.COMMAND).isTrue();
-  }
-
-  @Test
-  void theirSeedsPassWithNothingBroken() throws IOException {
-    var seeds = seeds();
-    Stream.of(KnownBad.values()).filter(bad -> seeds.containsKey(bad.name()))
-        .map(bad -> Map.entry(bad.run, seeds.get(bad.name()))).distinct()
-        .forEach(it -> assertThat(it.getKey().broken(Mutant.NONE, it.getValue())).as(it.toString()).isEmpty());
+  void diesUnderASeedThatPassesWithoutIt(KnownBad bad) {
+    long seed = Seeds.ofSearch(MAX_SEEDS, bad::fits).filter(bad::isKilledBy).findFirst()
+        .orElseThrow(() -> new AssertionError(bad + " does not break " + bad.broken + " under " + MAX_SEEDS
+            + " seeds. If that check works, name the needs of the mutant, or give it a named schedule"));
+    if (CHECKED.add(List.of(bad.trial, seed))) {
+      assertThat(bad.trial.broken(Mutant.NONE, seed)).as("%s under seed %d", bad.trial, seed).isEmpty();
+    }
   }
 
   /** If no mutant breaks an invariant, its check may be broken. */
   @Test
   void everyInvariantIsBrokenBySomeMutant() {
     assertThat(Stream.of(KnownBad.values()).map(bad -> bad.broken)).contains(Invariant.values());
-  }
-
-  static Map<String, Long> seeds() throws IOException {
-    var seeds = new TreeMap<String, Long>();
-    try (var in = KnownBadTest.class.getResourceAsStream(SEEDS)) {
-      new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().map(line -> line.split(" "))
-          .forEach(words -> seeds.put(words[0], Long.parseLong(words[1])));
-    }
-    return seeds;
   }
 }

@@ -9,6 +9,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.cluster.Threads;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -110,6 +111,12 @@ final class ShellMutants {
     public RandomGenerator ids(RandomGenerator random) {
       return () -> 42;
     }
+
+    /** The simulation finds the loop of a stored answer by its id. */
+    @Override
+    public Threads threads(Threads drawn) {
+      return new Threads(1, drawn.shards());
+    }
   }
 
   /** Answers a read before the repair that it started has ended. */
@@ -128,7 +135,7 @@ final class ShellMutants {
           var answer = new PeerMessage.Performed(perform.id(), 0, merged());
           long now = node.moment().wallMillis();
           int from = node.cluster().indexOf(send.to());
-          node.cluster().kernel().after(0, () -> node.onArrival(from, answer, now));
+          node.cluster().kernel().after(0, () -> node.inbox().onArrival(from, answer, now));
         } else {
           rest.add(effect);
         }

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.sim.cluster.Mutant;
+import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -130,7 +131,7 @@ public final class StoreMutants {
   /** Rule 8: drops expired values without a tombstone. */
   static final class DropsWhatExpired extends Mutant {
     @Override
-    public void sweep(MemoryReplicaStore store, Moment now) {
+    public void sweep(MemoryReplicaStore store, Moment now, ExpiryListener listener) {
       store.records().values().removeIf(record -> record.collapseExpired(now.wallMillis()) != record);
     }
   }
@@ -168,15 +169,15 @@ public final class StoreMutants {
 
   /** Settings that leave no time for late messages. */
   public static ReapingConfig atTheFirstLook(ReapingConfig config) {
-    return new ReapingConfig(config.graceMillis(), 0, config.intervalMillis(), config.timeoutMillis(),
+    return new ReapingConfig(config.graceMillis(), 0, 500, config.timeoutMillis(),
         config.pageKeys());
   }
 
   /** Removes a tombstone after one or two seconds. */
   static final class ReapsByAge extends Mutant {
     @Override
-    public void sweep(MemoryReplicaStore store, Moment now) {
-      super.sweep(store, now);
+    public void sweep(MemoryReplicaStore store, Moment now, ExpiryListener listener) {
+      super.sweep(store, now, listener);
       store.records().values().removeIf(record -> record.siblings().stream().allMatch(s -> s.content().isTombstone()));
     }
   }

@@ -4,6 +4,7 @@ import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -21,6 +22,7 @@ final class Client {
   private static final long CLAIM_MILLIS = 10_000;
 
   private final Site site;
+  private final RandomStream random;
   /** The keys whose write or deletion the first cluster has acknowledged. */
   private final List<Integer> written = new ArrayList<>();
   private final List<Integer> deleted = new ArrayList<>();
@@ -34,6 +36,7 @@ final class Client {
 
   Client(Site site) {
     this.site = site;
+    this.random = site.kernel.stream("client", 0);
     site.kernel.every(THINK_MILLIS, this::onTick);
   }
 
@@ -45,13 +48,13 @@ final class Client {
     for (var node : isPaused ? List.<Node>of() : nodes) {
       if (!written.isEmpty()) {
         // The latest keys are those that a replica has missed.
-        read(node, written.get((int) site.kernel.between(site.kernel.happens(0.5) ? 0 : written.size() * 4L / 5,
+        read(node, written.get((int) random.between(random.happens(0.5) ? 0 : written.size() * 4L / 5,
             written.size() - 1)), () -> {});
       }
-      if (!deleted.isEmpty() && site.kernel.happens(0.3)) {
-        read(node, deleted.get((int) site.kernel.between(0, deleted.size() - 1)), () -> {});
+      if (!deleted.isEmpty() && random.happens(0.3)) {
+        read(node, random.oneOf(deleted), () -> {});
       }
-      if (site.kernel.happens(0.15) && (writesAnywhere || node.cluster() == site.cluster)) {
+      if (random.happens(0.15) && (writesAnywhere || node.cluster() == site.cluster)) {
         write(node);
       }
     }
@@ -67,8 +70,8 @@ final class Client {
 
   private void write(Node node) {
     boolean isFirst = node.cluster() == site.cluster;
-    boolean deletes = isFirst && written.size() > 5 && site.kernel.happens(0.3);
-    int key = deletes ? written.remove((int) site.kernel.between(0, written.size() - 1)) : keys++;
+    boolean deletes = isFirst && written.size() > 5 && random.happens(0.3);
+    int key = deletes ? written.remove(random.nextInt(written.size())) : keys++;
     if (deletes) {
       // The context covers the value also at a coordinator that lacks it.
       node.replica.ask(Asked.read(Site.key(key), Level.QUORUM), found -> site.kernel.after(0, () -> {

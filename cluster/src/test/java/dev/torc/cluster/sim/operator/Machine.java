@@ -11,6 +11,7 @@ import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import java.util.ArrayDeque;
@@ -31,6 +32,7 @@ final class Machine {
   private static final long JOIN_MILLIS = 6_000;
 
   final Site site;
+  final RandomStream random;
   final Settings settings;
   final Address address;
   Volume volume;
@@ -53,6 +55,7 @@ final class Machine {
 
   Machine(Site site, Settings settings, Address address) {
     this.site = site;
+    this.random = site.kernel.nextStream("machine");
     this.settings = settings;
     this.address = address;
     this.volume = new Volume(site);
@@ -64,7 +67,7 @@ final class Machine {
     if (isWanted && start == null) {
       site.trace(this + " starts");
       start = new Start(new StartConfig(Site.CLUSTER, settings.name, address, settings.seeds, settings.joins),
-          site.kernel.split());
+          site.kernel.nextStream("start"));
     }
   }
 
@@ -114,7 +117,7 @@ final class Machine {
     isBusy = false;
     while (!isBusy && !steps.isEmpty()) {
       steps.remove().run();
-      if (start != null && fragility > 0 && site.kernel.happens(fragility)) {
+      if (start != null && fragility > 0 && random.happens(fragility)) {
         crash();
       }
     }
@@ -201,8 +204,8 @@ final class Machine {
 
   private void ask(List<Address> nodes) {
     var answers = new ArrayList<Answers.Answer>();
-    long millis = site.kernel.between(2, site.kernel.happens(0.1) ? SILENCE_MILLIS : 20);
-    nodes.forEach(to -> site.kernel.after(site.kernel.between(1, millis - 1),
+    long millis = random.between(2, random.happens(0.1) ? SILENCE_MILLIS : 20);
+    nodes.forEach(to -> site.kernel.after(random.between(1, millis - 1),
         () -> site.reached(this, to).ifPresent(other -> answers.add(new Answers.Answer(to, asHeard(other.state()))))));
     boolean isSilent = nodes.stream().anyMatch(to -> site.isSilent(this, to));
     await(isSilent ? SILENCE_MILLIS : millis,
@@ -271,7 +274,7 @@ final class Machine {
 
   private Member entry(Volume.Identity identity) {
     return Member.founding(identity.id(), settings.name, identity.generation(), address.host(), 7_001, address.port(),
-        "", "", 1).inLife(site.kernel.random().nextLong());
+        "", "", 1).inLife(random.nextLong());
   }
 
   Optional<NodeId> id() {

@@ -38,7 +38,7 @@ final class Node {
         PolicyLayers.EMPTY.withChanged(machine.volume.policies),
         new GossipConfig(Site.CLUSTER, 1_000, 3, 1_400, DetectionConfig.DEFAULT, machine.settings.expect(),
             Site.REPLICAS, (int) Site.SKEW_MILLIS),
-        site.kernel.split());
+        site.kernel.nextStream("node"));
     this.replica = new Replica(this);
     this.topologies = new Topologies(this, heard);
     machine.volume.store.disks().doubt(role == Role.IN_DOUBT);

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.operator;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.protocol.Bytes;
@@ -35,6 +36,7 @@ final class Operator {
 
   final Site site;
   private final SimKernel kernel;
+  private final RandomStream random;
   private final Client client;
   /** The machines that are meant to run. */
   private final List<Machine> members = new ArrayList<>();
@@ -42,11 +44,12 @@ final class Operator {
   Operator(long seed, StartMutant mutant) {
     this.site = new Site(seed, mutant);
     this.kernel = site.kernel;
+    this.random = kernel.stream("operator", 0);
     this.client = new Client(site);
   }
 
   void run(List<Mistake> mistakes) {
-    if (kernel.happens(0.5)) {
+    if (random.happens(0.5)) {
       foundWithThree();
     } else {
       growFromOne();
@@ -54,8 +57,8 @@ final class Operator {
     for (var mistake : mistakes) {
       site.trace("=== " + mistake);
       site.hasOtherDisks = List.of(Mistake.NO_VOLUME, Mistake.OLD_COPY, Mistake.CLONE).contains(mistake);
-      client.writesAnywhere = kernel.happens(0.5);
-      double fragility = kernel.happens(0.5) ? 0.03 : 0;
+      client.writesAnywhere = random.happens(0.5);
+      double fragility = random.happens(0.5) ? 0.03 : 0;
       members.forEach(machine -> machine.fragility = mistake == Mistake.CLONE ? 0 : fragility);
       switch (mistake) {
         case RESTART -> restart(some());
@@ -75,7 +78,7 @@ final class Operator {
     for (var founder : shuffled(members)) {
       founder.start();
       pause(2_000);
-      if (kernel.happens(0.5)) {
+      if (random.happens(0.5)) {
         any(members).crash();
       }
     }
@@ -83,7 +86,7 @@ final class Operator {
   }
 
   private void growFromOne() {
-    members.add(site.add("n1", new Machine.Settings("n1", kernel.happens(0.5) ? FOUNDERS : List.of(), 1, false, "")));
+    members.add(site.add("n1", new Machine.Settings("n1", random.happens(0.5) ? FOUNDERS : List.of(), 1, false, "")));
     awaitWell();
     while (members.size() < Site.REPLICAS) {
       members.add(newcomer(""));
@@ -120,20 +123,20 @@ final class Operator {
 
   private void startWithoutVolumes() {
     var empty = some();
-    var stopped = new ArrayList<>(kernel.happens(0.5) ? members : empty);
+    var stopped = new ArrayList<>(random.happens(0.5) ? members : empty);
     stopInTurn(stopped);
     // This member learns nothing of the empty disks, and may be the first one that their volumes meet.
-    var absent = stopped.stream().filter(it -> !empty.contains(it)).findFirst().filter(any -> kernel.happens(0.5));
+    var absent = stopped.stream().filter(it -> !empty.contains(it)).findFirst().filter(any -> random.happens(0.5));
     absent.ifPresent(stopped::remove);
     var volumes = empty.stream().map(it -> it.volume).toList();
-    for (int times = kernel.happens(0.2) ? 2 : 1; times > 0; times--) {
+    for (int times = random.happens(0.2) ? 2 : 1; times > 0; times--) {
       empty.forEach(Machine::stop);
       empty.forEach(machine -> machine.volume = new Volume(site));
       startInAnyOrder(stopped);
       makeUsers();
       pause(16_000);
     }
-    boolean isAtOnce = absent.isPresent() || kernel.happens(0.3);
+    boolean isAtOnce = absent.isPresent() || random.happens(0.3);
     if (isAtOnce) {
       (absent.isPresent() ? members : empty).forEach(Machine::stop);
     }
@@ -161,7 +164,7 @@ final class Operator {
   private void returnToCopy() {
     var machine = any(members);
     var snapshot = machine.volume.copy();
-    kernel.runUntil(kernel.now() + (kernel.happens(0.3) ? 25_000 : 5_000));
+    kernel.runUntil(kernel.now() + (random.happens(0.3) ? 25_000 : 5_000));
     var stopped = new ArrayList<>(some());
     stopped.remove(machine);
     stopped.add(machine);
@@ -175,7 +178,7 @@ final class Operator {
     var clone = site.add("copy" + site.machines.size(), original.settings);
     clone.volume = original.volume.copy();
     int closings = original.closings;
-    boolean isUnheard = kernel.happens(0.4);
+    boolean isUnheard = random.happens(0.4);
     pause(4_000);
     site.isolated.add(isUnheard ? original : clone);
     clone.start();
@@ -196,14 +199,14 @@ final class Operator {
       leave();
       return;
     }
-    var absent = kernel.happens(0.2) ? members : replaces.isEmpty() ? List.of(any(members)) : List.<Machine>of();
+    var absent = random.happens(0.2) ? members : replaces.isEmpty() ? List.of(any(members)) : List.<Machine>of();
     absent.forEach(Machine::stop);
     var newcomer = newcomer(replaces);
-    newcomer.fragility = kernel.happens(0.5) ? 0.1 : 0;
+    newcomer.fragility = random.happens(0.5) ? 0.1 : 0;
     members.add(newcomer);
     newcomer.start();
     pause(8_000);
-    restart(kernel.happens(0.6) ? members : some());
+    restart(random.happens(0.6) ? members : some());
   }
 
   private void leave() {
@@ -291,21 +294,21 @@ final class Operator {
   }
 
   private void pause(long mostMillis) {
-    kernel.runUntil(kernel.now() + kernel.between(0, kernel.happens(0.3) ? mostMillis / 10 : mostMillis));
+    kernel.runUntil(kernel.now() + random.between(0, random.happens(0.3) ? mostMillis / 10 : mostMillis));
   }
 
   /** At least one member, and often all. */
   private List<Machine> some() {
-    return shuffled(members).subList(0, kernel.happens(0.3) ? members.size() : (int) kernel.between(1, members.size()));
+    return shuffled(members).subList(0, random.happens(0.3) ? members.size() : (int) random.between(1, members.size()));
   }
 
   private Machine any(List<Machine> machines) {
-    return machines.get((int) kernel.between(0, machines.size() - 1));
+    return random.oneOf(machines);
   }
 
   private List<Machine> shuffled(List<Machine> machines) {
     var shuffled = new ArrayList<>(machines);
-    Collections.shuffle(shuffled, kernel.random());
+    Collections.shuffle(shuffled, random);
     return shuffled;
   }
 }

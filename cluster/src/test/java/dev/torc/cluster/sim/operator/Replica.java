@@ -1,27 +1,26 @@
 package dev.torc.cluster.sim.operator;
 
-import dev.torc.cluster.antientropy.AntiEntropy;
+import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.commit.ledger.RecordTask;
 import dev.torc.cluster.coordination.Coordinator;
-import dev.torc.cluster.copies.DiskWatch;
 import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.hint.HintedHandoff;
+import dev.torc.cluster.fitness.AwaitedHints;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.reaping.Reaper;
-import dev.torc.cluster.recovery.CatchUp;
-import dev.torc.cluster.recovery.CatchUpConfig;
-import dev.torc.cluster.recovery.LossWatch;
+import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.sim.cluster.MemoryTaskHost;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
@@ -33,10 +32,7 @@ import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
-import dev.torc.cluster.topology.GivenSlots;
-import dev.torc.cluster.topology.MoveWatch;
-import dev.torc.cluster.topology.NewSlots;
-import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
@@ -46,13 +42,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /** The data of a running node: the real coordinator, ledger and background tasks, with their links to the peers. */
 final class Replica implements LedgerStore {
-  private static final long TIMEOUT_MILLIS = SimConfig.COORDINATOR.timeoutMillis();
-  private static final Supplier<List<Integer>> COUNTS = () -> List.of(0);
-
   private final Node node;
   private final Site site;
   private final Volume volume;
@@ -78,27 +70,87 @@ final class Replica implements LedgerStore {
     this.store = volume.store;
     this.ledger = new Ledger<>(this, new KeyLocks(new TreeMap<>(), new TreeMap<>()), Site.SKEW_MILLIS);
     volume.rows.forEach((name, value) -> ledger.load(name, value, site.now()));
-    this.coordinator = new Coordinator(node.id, SimConfig.COORDINATOR, clock, ring, site.kernel.split());
+    this.coordinator = new Coordinator(node.id, SimConfig.COORDINATOR, clock, ring, site.kernel.nextStream("replica"));
     coordinator.onSlots(store::isCatchingUp);
     coordinator.onFormat(Format.CURRENT);
     coordinator.onProof(store::needsProof, () -> proof);
-    this.upkeep = new Upkeep(node.id, clock, site.kernel.split(), tasks());
+    this.upkeep = new Upkeep(node.id, clock, site.kernel.nextStream("replica"),
+        new Tasks().tasks(SimConfig.MANY_HINTS, SimConfig.calm(3, SimConfig.Sync.ALWAYS, 0).reaping()));
   }
 
-  private List<BackgroundTask> tasks() {
-    var catchUp = new CatchUp(
-        new CatchUpConfig(4, 300, 20_000, TIMEOUT_MILLIS, TIMEOUT_MILLIS, Site.SKEW_MILLIS, 1 << 20, 1 << 20), store,
-        store.trees(), COUNTS, store.disks()::known, state -> {});
-    Consumer<ProofState> onProof = state -> proof = state;
-    return List.of(new AntiEntropy(SimConfig.ANTI_ENTROPY, store.trees(), catchUp::isTakingIn, round -> {}),
-        new HintedHandoff(SimConfig.MANY_HINTS, key -> 0, tally -> {}),
-        new LossWatch(store, COUNTS, peer -> links.containsKey(peer) && links.get(peer).replica.isCatchingUp(),
-            onProof.andThen(catchUp::onProof)),
-        new DiskWatch(store.disks()::known, TIMEOUT_MILLIS, peer -> node.machine.post(node,
-            start -> start.onOutlived(node.gossiper.self().generation(), node.gossiper.members()))),
-        catchUp, new Reaper(SimConfig.calm(3, SimConfig.Sync.ALWAYS, 0).reaping(), key -> 0),
-        new NewSlots(store, COUNTS), new GivenSlots(store.trees(), key -> 0, 1 << 20),
-        new MoveWatch(COUNTS, 400, progress -> node.topologies.onProgress(progress)));
+  /** No client of this simulation sets an expiry, and no node judges its fitness. */
+  private final class Tasks extends MemoryTaskHost implements LedgerState {
+    private Tasks() {
+      super(store);
+    }
+
+    @Override
+    public LedgerState ledger() {
+      return this;
+    }
+
+    @Override
+    public long overdueAtMillis() {
+      return ledger.overdueAtMillis();
+    }
+
+    @Override
+    public boolean hasEntries() {
+      return ledger.hasEntries();
+    }
+
+    @Override
+    public Fitness diskFitness() {
+      return Fitness.FIT;
+    }
+
+    @Override
+    public long differences() {
+      return ledger.figures().differences();
+    }
+
+    @Override
+    public int replicasOf(Key key) {
+      return 0;
+    }
+
+    @Override
+    public List<Integer> replicaCounts() {
+      return List.of(0);
+    }
+
+    @Override
+    public boolean isCatchingUp(NodeId peer) {
+      return links.containsKey(peer) && links.get(peer).replica.isCatchingUp();
+    }
+
+    @Override
+    public void onExpired(KeyEvent event) {
+      throw new AssertionError(event);
+    }
+
+    @Override
+    public Bytes beginRemoval(Key key) {
+      throw new AssertionError(key);
+    }
+
+    @Override
+    public void onAwaitedHints(AwaitedHints.State state) {}
+
+    @Override
+    public void onProof(ProofState state) {
+      proof = state;
+    }
+
+    @Override
+    public void onProgress(Progress progress) {
+      node.topologies.onProgress(progress);
+    }
+
+    @Override
+    public void onOutdated(NodeId peer) {
+      node.machine.post(node, start -> start.onOutlived(node.gossiper.self().generation(), node.gossiper.members()));
+    }
   }
 
   boolean isCatchingUp() { return store.isCatchingUp(); }

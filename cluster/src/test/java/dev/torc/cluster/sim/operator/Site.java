@@ -9,11 +9,13 @@ import dev.torc.cluster.ring.PositionTable;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +50,14 @@ final class Site {
   private Topology latest;
   private final Map<List<Long>, Ring> rings = new LinkedHashMap<>();
   private final Map<List<?>, SlotTable> targets = new LinkedHashMap<>();
+  private final Map<List<Address>, RandomStream> links = new HashMap<>();
   private Ring lastRing = Ring.empty();
 
   Site(long seed, StartMutant mutant) {
     this.kernel = new SimKernel(seed, true);
     this.mutant = mutant;
-    kernel.every(TICK_MILLIS, () -> machines.forEach(machine -> kernel.after(kernel.between(0, 20), machine::onTick)));
+    kernel.every(TICK_MILLIS,
+        () -> machines.forEach(machine -> kernel.after(machine.random.between(0, 20), machine::onTick)));
   }
 
   /** Only the first founders begin with them. No mutant concerns them. */
@@ -83,7 +87,7 @@ final class Site {
   }
 
   NodeId newId() {
-    return new NodeId(kernel.random().nextLong());
+    return new NodeId(kernel.nextStream("id").nextLong());
   }
 
   Optional<Node> running(Address address) {
@@ -100,7 +104,8 @@ final class Site {
   }
 
   void send(Node from, Address to, Consumer<Node> arrival) {
-    kernel.after(kernel.between(1, 5), () -> reached(from.machine, to).ifPresent(arrival));
+    var link = links.computeIfAbsent(List.of(from.machine.address, to), ends -> kernel.stream("link " + ends, 0));
+    kernel.after(link.between(1, 5), () -> reached(from.machine, to).ifPresent(arrival));
   }
 
   void onTopology(long ofCluster, Topology topology) {

@@ -78,8 +78,8 @@ final class Topologies {
     if (node.gossiper.formed()) {
       var topology = saved.orElseGet(() -> Topology.first(Ring.of(node.gossiper.ringMembers(), Site.REPLICAS)));
       volume.votes = volume.votes.or(() -> Optional
-          .of(AcceptorState.first(node.id, topology, saved.isEmpty(), hasLostVotes, site.kernel.random())));
-      agreement = new Agreement(node.id, topology, volume.votes.get(), site.kernel.split());
+          .of(AcceptorState.first(node.id, topology, saved.isEmpty(), hasLostVotes, node.machine.random)));
+      agreement = new Agreement(node.id, topology, volume.votes.get(), site.kernel.nextStream("topologies"));
       rebalancer = new Rebalancer(node.id, site::target);
       follow(topology);
     }

@@ -79,7 +79,7 @@ final class Volume {
 
   /** A new process opens the store. */
   void open(HybridClock clock) {
-    var opened = new MemoryReplicaStore(clock, site.kernel.split());
+    var opened = new MemoryReplicaStore(clock, site.kernel.nextStream("volume"));
     opened.continueFrom(store);
     store = opened;
   }
@@ -127,7 +127,7 @@ final class Volume {
   }
 
   private MemoryReplicaStore emptyStore() {
-    var empty = new MemoryReplicaStore(new HybridClock(0, Site.SKEW_MILLIS), site.kernel.split());
+    var empty = new MemoryReplicaStore(new HybridClock(0, Site.SKEW_MILLIS), site.kernel.nextStream("volume"));
     empty.concern(Site.SLOTS);
     return empty;
   }

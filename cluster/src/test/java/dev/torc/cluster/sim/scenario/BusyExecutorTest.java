@@ -21,6 +21,8 @@ class BusyExecutorTest {
 
   @Test
   void aConflictAtOneKeyLeavesTheOtherRequestsInOneBatch() {
+    // Otherwise the simulation ends some rounds early, as if their time was over.
+    schedule.cluster.useExactTime(1);
     var round = schedule.hold((node, effect) -> effect instanceof Effect.Execute);
     var first = schedule.send(executor, "HGET b f");
     round.awaitOne();

@@ -83,7 +83,7 @@ class ComparingReplicasTest {
     for (long seed = 1; seed <= 20; seed++) {
       var watch = new Watch();
       var cluster = start(seed, watch);
-      long writtenAt = INTERVAL + cluster.kernel().between(0, 2 * INTERVAL);
+      long writtenAt = INTERVAL + cluster.kernel().nextStream("write").between(0, 2 * INTERVAL);
       cluster.kernel().runUntil(writtenAt);
       watch.loses = true;
       write(cluster);

@@ -39,6 +39,7 @@ class DistanceTest {
         List.of(2, 1, 0));
   }
 
+  // .ci/long also runs: tests.full=true
   /** In the first three, each node is at each place once. */
   static Stream<List<Integer>> somePlacements() {
     return placements().limit(TestSize.of(3, 6));

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 class DownMemberTest {
   private static final SimConfig WITH_CRASHES = new SimConfig(8, 3, SimConfig.Sync.ALWAYS, 0, 0, 0, true, false, false,
-      true, false, false, 0, 0, 1, 1, false, false, 400, false, false, false, 0);
+      true, false, false, 0, 0, 1, 1, false, false, 400, false, false, false, 0, false);
   private static final Key KEY = Key.of(Bytes.of("key"));
   /** A tombstone goes after about 20 s. */
   private static final long ENOUGH_MILLIS = 30_000;

@@ -85,6 +85,7 @@ class ForgottenRecordsTest {
     var calm = SimConfig.calm(3, SimConfig.Sync.NO, 400).losingDisks();
     var cluster = new SimCluster(new SimKernel(seed, false), calm, mutant);
     cluster.nodes().forEach(SimNode::start);
+    cluster.nodes().forEach(node -> node.disk().take(2));
     cluster.links().look(1);
     Simulation.keepTime(cluster);
     cluster.compare();

@@ -266,7 +266,7 @@ class LargeCopyTest {
 
   private void transfer(boolean moves, boolean onlyIfAbsent) {
     var request = new Request.Publish(FROM, TO, moves, onlyIfAbsent, false,
-        cluster.kernel().between(1, 1L << 60), ChosenLevels.MAJORITY);
+        cluster.kernel().nextStream("copy").between(1, 1L << 60), ChosenLevels.MAJORITY);
     cluster.clients().ask(0, request, -1, false, moved::add);
   }
 

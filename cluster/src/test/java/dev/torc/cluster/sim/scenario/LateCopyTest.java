@@ -58,7 +58,7 @@ class LateCopyTest {
           isLate = true;
           long sentMillis = node.moment().wallMillis();
           node.cluster().kernel().after(LATE_MILLIS,
-              () -> node.cluster().node(WAS_AWAY).onArrival(WROTE, perform, sentMillis));
+              () -> node.cluster().node(WAS_AWAY).inbox().onArrival(WROTE, perform, sentMillis));
         } else {
           now.add(effect);
         }

@@ -97,7 +97,7 @@ class PausedReplicaTest {
     long write = count % 3 == 0 ? -1 : cluster.clients().nextWrite();
     cluster.clients().ask(node, request(key, write, count), write, false, outcome -> {
       count(startedAt, outcome);
-      kernel.after(kernel.between(1, 30), () -> next(cluster, client, count + 1));
+      kernel.after(kernel.stream("client " + client, count).between(1, 30), () -> next(cluster, client, count + 1));
     });
   }
 

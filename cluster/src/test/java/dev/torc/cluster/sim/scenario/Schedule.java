@@ -84,7 +84,7 @@ class Schedule extends Mutant {
 
   private final List<Hold> holds = new ArrayList<>();
   SimCluster cluster;
-  long seed = 1;
+  long seed = Long.getLong("sim.seed", 1);
   long timeoutMillis = 30_000;
   int maxOpen = SimConfig.MAX_OPEN;
   PolicyTable policies = SimConnection.POLICIES;

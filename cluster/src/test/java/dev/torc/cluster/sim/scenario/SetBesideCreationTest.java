@@ -3,6 +3,8 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.TestSize;
+import dev.torc.cluster.sim.kernel.Seeds;
+import dev.torc.cluster.sim.kernel.SimConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -10,7 +12,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Plain writes with an expiry race with a batch that creates a collection, through replicas and through other nodes.
@@ -22,12 +24,16 @@ class SetBesideCreationTest {
   private static final List<String> CREATIONS = List.of("SADD %s m", "HSET %s f v", "RPUSH %s i", "ZADD %s 1 m");
 
   @ParameterizedTest
-  @CsvSource({"1, 1", "2, 2", "3, 3"})
-  void aReplacedCollectionDoesNotReturnWhenTheValueExpires(long seed, int writers) {
+  @ValueSource(ints = {1, 2, 3})
+  void aReplacedCollectionDoesNotReturnWhenTheValueExpires(int writers) {
+    Seeds.of(2).forEach(seed -> race(seed, writers));
+  }
+
+  private static void race(long seed, int writers) {
     var keys = IntStream.range(0, TestSize.of(70, 300)).mapToObj(i -> "{a}" + i).toArray(String[]::new);
     var schedule = new Schedule();
     schedule.seed = seed;
-    schedule.begin(NODES, false, keys);
+    schedule.begin(SimConfig.calm(NODES, SimConfig.Sync.ALWAYS, 400).drawingThreads(), false, keys);
     var random = new SplittableRandom(seed);
     var replaced = Stream.of(keys).filter(key -> isReplaced(schedule, key, writers, random)).toList();
     schedule.pass(4 * EXPIRY_MILLIS);

@@ -115,7 +115,11 @@ class UnfitNodeTest {
     schedule.passUntil(() -> !freeing.isEmpty());
     assertThat(freeing.getFirst()).doesNotStartWith("-").isNotEqualTo(":0");
     schedule.passUntil(() -> pushes.stream().noneMatch(List::isEmpty));
-    assertThat(pushes).allMatch(replies -> replies.getFirst().startsWith("-ERR disk"));
+    // A push takes no space if its own batch removes the items again.
+    boolean removesItems = line.matches("(DEL|LTRIM) .*");
+    assertThat(pushes).allMatch(replies -> replies.getFirst().startsWith("-ERR disk")
+        || (removesItems && List.of(":23", ":43").contains(replies.getFirst())));
+    assertThat(schedule.call(schedule.connect(0), "LPOS list item")).containsExactly("$-1");
   }
 
   private List<Effect> prepared(int executor) {

@@ -7,6 +7,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimReply;
+import dev.torc.cluster.sim.cluster.Threads;
 import dev.torc.cluster.sim.cluster.Troubles;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.version.SiblingLimits;
@@ -100,8 +101,8 @@ class Wan extends Schedule {
   }
 
   @Override
-  public int loops() {
-    return loops;
+  public Threads threads(Threads drawn) {
+    return new Threads(loops, 1);
   }
 
   /** Nodes 0, 1 and 2 are at the places A, B and C, with these round trips in milliseconds. */

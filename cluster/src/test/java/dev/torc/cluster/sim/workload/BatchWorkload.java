@@ -6,6 +6,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
@@ -22,19 +23,21 @@ final class BatchWorkload {
   static final double PART = 0.1;
 
   private final SimCluster cluster;
+  private final RandomStream random;
   private final List<Key> keys;
 
-  BatchWorkload(SimCluster cluster, List<Key> keys) {
+  BatchWorkload(SimCluster cluster, RandomStream random, List<Key> keys) {
     this.cluster = cluster;
+    this.random = random;
     this.keys = keys;
   }
 
   /** @param then runs when the last request has ended, or the node has gone down */
   void run(int node, Runnable then) {
-    int from = (int) cluster.kernel().between(0, keys.size() - 1);
-    int count = (int) cluster.kernel().between(1, keys.size());
-    boolean writes = cluster.kernel().happens(0.6);
-    var level = cluster.kernel().happens(0.1) ? Level.ALL : Level.QUORUM;
+    int from = random.nextInt(keys.size());
+    int count = (int) random.between(1, keys.size());
+    boolean writes = random.happens(0.6);
+    var level = random.happens(0.1) ? Level.ALL : Level.QUORUM;
     var requests = new ArrayList<Request>();
     var numbers = new long[count];
     for (int i = 0; i < count; i++) {
@@ -48,9 +51,9 @@ final class BatchWorkload {
   }
 
   private Content content(long number) {
-    return cluster.kernel().happens(0.2)
+    return random.happens(0.2)
         ? WriteNumbers.tombstone(number)
-        : Content.of(WriteNumbers.value(number, cluster.kernel().happens(0.1) ? SimConfig.LARGE_BYTES * 3 : 0));
+        : Content.of(WriteNumbers.value(number, random.happens(0.1) ? SimConfig.LARGE_BYTES * 3 : 0));
   }
 
   private static BiConsumer<Request, Outcome> last(int count, Runnable then) {

@@ -28,7 +28,8 @@ public final class CollectionWorkload implements JudgedWorkload {
 
   public CollectionWorkload(SimCluster cluster) {
     this.cluster = cluster;
-    this.kinds = cluster.kernel().happens(0.3) ? 70 : cluster.kernel().happens(0.5) ? 90 : 100;
+    var random = cluster.kernel().stream("hash", 0);
+    this.kinds = random.happens(0.3) ? 70 : random.happens(0.5) ? 90 : 100;
   }
 
   /** The key and its elements. */
@@ -43,37 +44,27 @@ public final class CollectionWorkload implements JudgedWorkload {
 
   @Override
   public void go() {
-    var kernel = cluster.kernel();
-    if (kernel.now() < cluster.config().activeMillis()) {
-      kernel.after(kernel.between(0, 2L * cluster.config().thinkMillis()), () -> {
-        int node = (int) kernel.between(0, cluster.nodes().size() - 1);
-        if (cluster.node(node).isUp()) {
-          next(node);
-        } else {
-          go();
-        }
-      });
-    }
+    new SimClient(cluster, "hash", 2, this::next).next();
   }
 
-  private void next(int node) {
+  private void next(SimClient client, int node) {
 
-    long dice = cluster.kernel().between(0, kinds - 1);
-    int field = (int) cluster.kernel().between(0, FIELDS - 1);
+    long dice = client.random.between(0, kinds - 1);
+    int field = client.random.nextInt(FIELDS);
     if (dice < 30) {
-      write(node, CollectionOp.Kind.PUT, cluster.kernel().happens(0.2) ? List.of(2, 0, 1) : List.of(field));
+      write(client, node, CollectionOp.Kind.PUT, client.random.happens(0.2) ? List.of(2, 0, 1) : List.of(field));
     } else if (dice < 45) {
-      write(node, CollectionOp.Kind.REMOVE, cluster.kernel().happens(0.1) ? List.of(2, 0, 1) : List.of(field));
+      write(client, node, CollectionOp.Kind.REMOVE, client.random.happens(0.1) ? List.of(2, 0, 1) : List.of(field));
     } else if (dice < 60) {
-      get(node, field, this::go);
+      get(node, field, client::next);
     } else if (dice < 70) {
-      list(node, this::go);
+      list(node, client::next);
     } else if (dice < 80) {
-      replace(node, CollectionOp.Kind.DELETE);
+      replace(client, node, CollectionOp.Kind.DELETE);
     } else if (dice < 90) {
-      look(node, this::go);
+      look(node, client::next);
     } else {
-      replace(node, CollectionOp.Kind.SET);
+      replace(client, node, CollectionOp.Kind.SET);
     }
   }
 
@@ -83,19 +74,19 @@ public final class CollectionWorkload implements JudgedWorkload {
     return op;
   }
 
-  private void write(int node, CollectionOp.Kind kind, List<Integer> fields) {
+  private void write(SimClient client, int node, CollectionOp.Kind kind, List<Integer> fields) {
     var op = begin(kind, fields);
     boolean puts = kind == CollectionOp.Kind.PUT;
     var words = fields.stream().map(field -> " f" + field + (puts ? " " + op.number : ""))
         .collect(Collectors.joining());
     op.send(cluster, node, (puts ? "HSET " : "HDEL ") + KEY.bytes() + words,
-        reply -> op.isRefused = reply.isWrongType(), this::go);
+        reply -> op.isRefused = reply.isWrongType(), client::next);
   }
 
-  private void replace(int node, CollectionOp.Kind kind) {
+  private void replace(SimClient client, int node, CollectionOp.Kind kind) {
     var op = begin(kind, List.of());
     var line = kind == CollectionOp.Kind.SET ? "SET " + KEY.bytes() + " " + op.number : "DEL " + KEY.bytes();
-    op.send(cluster, node, line, reply -> {}, this::go);
+    op.send(cluster, node, line, reply -> {}, client::next);
   }
 
   private void get(int node, int field, Runnable then) {
@@ -128,7 +119,7 @@ public final class CollectionWorkload implements JudgedWorkload {
       }
       list(node, () -> {});
       look(node, () -> {});
-      cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
+      cluster.clients().awaitAnswers(1_500);
     }
     new CollectionJudge(history, cluster.violations()).judge();
   }

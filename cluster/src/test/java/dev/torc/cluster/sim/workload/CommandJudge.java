@@ -28,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Checks that ordered requests, with plain reads and writes at a quorum, are strictly serializable. All keys together
@@ -44,6 +45,8 @@ import java.util.stream.IntStream;
 final class CommandJudge {
   /** Without faults, a request ends within this time. */
   static final long READ_MILLIS = 1_500;
+  /** The client of the requests that background tasks begin. */
+  private static final int TASKS = -1;
 
   /** An ordered request. */
   private static final class Asked {
@@ -57,8 +60,8 @@ final class CommandJudge {
     /** Null without an answer. */
     Outcome outcome;
 
-    Asked(int client, Request.Ordered ordered, long invoked) {
-      var request = ProgramRequest.decode(ordered.program());
+    Asked(int client, Bytes program, long invoked) {
+      var request = ProgramRequest.decode(program);
       this.client = client;
       this.programs = request.programs();
       this.number = request.seed();
@@ -105,7 +108,7 @@ final class CommandJudge {
       boolean mustSucceed = cluster.isHealthy()
           || invoked > cluster.config().activeMillis() + READ_MILLIS && cluster.isWell();
       Consumer<Outcome> noting = switch (request) {
-        case Request.Ordered it -> onOrdered(new Asked(client, it, invoked));
+        case Request.Ordered it -> onOrdered(new Asked(client, it.program(), invoked));
         case Request.Read it -> outcome -> onRead(it, outcome, invoked);
         case Request.Write it when !it.content().isTombstone() -> outcome -> onWritten(it, outcome, invoked);
         default ->
@@ -177,7 +180,9 @@ final class CommandJudge {
       SimPrograms.Run.of(it.reply())
           .ifPresent(run -> committed.computeIfAbsent(run.number(), none -> new ArrayList<>()).add(it));
     }
-    ordered.forEach(asked -> addRuns(asked, committed.getOrDefault(asked.number, List.of()), calls));
+    var removals = cluster.expiries().removals().stream().map(it -> new Asked(TASKS, it.program(), it.beganAt()));
+    Stream.concat(ordered.stream(), removals)
+        .forEach(asked -> addRuns(asked, committed.getOrDefault(asked.number, List.of()), calls));
     plain.forEach(call -> calls.addAll(Collections.nCopies(times(call), call)));
     var verdict = Linearizability.check(new RedisModel(), calls);
     cluster.violations().check(verdict instanceof Verdict.Linearizable, Invariant.COMMANDS_ARE_SERIALIZABLE,

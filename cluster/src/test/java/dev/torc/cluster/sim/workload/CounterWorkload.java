@@ -29,7 +29,7 @@ public final class CounterWorkload implements JudgedWorkload {
 
   public CounterWorkload(SimCluster cluster) {
     this.cluster = cluster;
-    this.onlyCounts = cluster.kernel().happens(0.4);
+    this.onlyCounts = cluster.kernel().stream("counter", 0).happens(0.4);
   }
 
   @Override
@@ -43,33 +43,23 @@ public final class CounterWorkload implements JudgedWorkload {
 
   @Override
   public void go() {
-    var kernel = cluster.kernel();
-    if (kernel.now() < cluster.config().activeMillis()) {
-      kernel.after(kernel.between(0, 2L * cluster.config().thinkMillis()), () -> {
-        int node = (int) kernel.between(0, cluster.nodes().size() - 1);
-        if (cluster.node(node).isUp()) {
-          next(node);
-        } else {
-          go();
-        }
-      });
-    }
+    new SimClient(cluster, "counter", 2, this::next).next();
   }
 
-  private void next(int node) {
-    int key = (int) cluster.kernel().between(0, KEYS - 1);
-    long dice = cluster.kernel().between(0, 99);
+  private void next(SimClient client, int node) {
+    int key = client.random.nextInt(KEYS);
+    long dice = client.random.between(0, 99);
     boolean mayCount = count(key, CounterOp.Kind.ADD) < MOST_INCREMENTS;
     if (onlyCounts || dice < 50) {
       if (mayCount) {
-        add(node, key, cluster.kernel().happens(0.1));
+        add(client, node, key, client.random.happens(0.1));
       } else {
-        read(node, key, this::go);
+        read(node, key, client::next);
       }
     } else if (dice < 80) {
-      read(node, key, this::go);
+      read(node, key, client::next);
     } else {
-      replace(node, key, dice < 90);
+      replace(client, node, key, dice < 90);
     }
   }
 
@@ -77,18 +67,18 @@ public final class CounterWorkload implements JudgedWorkload {
     return (int) histories.get(key).stream().filter(op -> op.kind() == kind).count();
   }
 
-  private void add(int node, int key, boolean isStrong) {
+  private void add(SimClient client, int node, int key, boolean isStrong) {
     long by = 1L << 2 * count(key, CounterOp.Kind.ADD);
-    var drawn = onlyCounts ? LEVELS.get((int) cluster.kernel().between(0, LEVELS.size() - 1)) : Level.QUORUM;
+    var drawn = onlyCounts ? client.random.oneOf(LEVELS) : Level.QUORUM;
     var level = drawn.countsHints() && cluster.hasFewHints() ? Level.ONE : drawn;
     ask(begin(key, CounterOp.Kind.ADD, by), node, isStrong ? Level.STRONG : level,
-        "INCRBY " + key(key).bytes() + " " + by, this::go);
+        "INCRBY " + key(key).bytes() + " " + by, client::next);
   }
 
-  private void replace(int node, int key, boolean deletes) {
+  private void replace(SimClient client, int node, int key, boolean deletes) {
     long start = deletes ? 0 : 1L + count(key, CounterOp.Kind.REPLACE) << 2 * MOST_INCREMENTS;
     var line = deletes ? "DEL " + key(key).bytes() : "SET " + key(key).bytes() + " " + start;
-    ask(begin(key, CounterOp.Kind.REPLACE, start), node, Level.QUORUM, line, this::go);
+    ask(begin(key, CounterOp.Kind.REPLACE, start), node, Level.QUORUM, line, client::next);
   }
 
   private void read(int node, int key, Runnable then) {
@@ -114,13 +104,13 @@ public final class CounterWorkload implements JudgedWorkload {
 
   @Override
   public void check() {
+    long quiet = cluster.kernel().now();
     for (int node = 0; node < cluster.nodes().size(); node++) {
       for (int key = 0; key < KEYS; key++) {
         read(node, key, () -> {});
       }
-      cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
+      cluster.clients().awaitAnswers(1_500);
     }
-    long quiet = cluster.kernel().now() - 1_500L * cluster.nodes().size();
     histories.forEach(history -> new CounterJudge(history, cluster.violations()).judge(onlyCounts ? quiet : 0));
   }
 }

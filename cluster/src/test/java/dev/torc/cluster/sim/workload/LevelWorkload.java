@@ -8,6 +8,7 @@ import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
@@ -17,7 +18,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -32,18 +32,20 @@ public final class LevelWorkload {
   private static final String COUNTER = SimConnection.COUNTED + "{level}";
 
   private final SimCluster cluster;
-  private final RandomGenerator random;
   private final List<String> written = new ArrayList<>();
   private Context context = Context.NOTHING;
   private int numbers;
 
   public LevelWorkload(SimCluster cluster) {
     this.cluster = cluster;
-    this.random = cluster.kernel().stream("levels", 0);
   }
 
   /** One more client, at this node. */
   public void succeedUntil(long endMillis, int node) {
+    succeedUntil(endMillis, node, cluster.kernel().nextStream("levels"));
+  }
+
+  private void succeedUntil(long endMillis, int node, RandomStream random) {
     var name = "{level}" + numbers++;
     cluster.oracle().leaveOut(Stream.of(name, SET, COUNTER, SIBLINGS).map(it -> Key.of(Bytes.of(it))).toList());
     var level = LEVELS.get(random.nextInt(LEVELS.size()));
@@ -55,7 +57,7 @@ public final class LevelWorkload {
       cluster.violations().check(hasSucceeded, Invariant.RECOVERS, () -> lines + " at " + level + " get " + replies);
       written.addAll(hasSucceeded && !Level.ONE.equals(level) ? List.of(name) : List.of());
       if (cluster.kernel().now() < endMillis) {
-        cluster.kernel().after(random.nextLong(300), () -> succeedUntil(endMillis, node));
+        cluster.kernel().after(random.nextLong(300), () -> succeedUntil(endMillis, node, random));
       }
     });
   }

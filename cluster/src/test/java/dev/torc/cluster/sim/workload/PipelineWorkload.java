@@ -7,13 +7,13 @@ import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -35,12 +35,12 @@ public final class PipelineWorkload implements JudgedWorkload {
   private static final int MOST_COMMANDS = 8;
 
   private final SimCluster cluster;
-  private final RandomGenerator random;
   private int clients;
   private int compared;
 
   /** One client with one set of keys. */
   private final class Client {
+    private final RandomStream random = cluster.kernel().nextStream("pipelines");
     /** A plain or merged write is not synced on a majority, so some faults may take it. */
     private final boolean isStrong = cluster.config().mayLoseWrites();
     private final boolean merges = !isStrong && random.nextInt(3) == 0;
@@ -76,7 +76,7 @@ public final class PipelineWorkload implements JudgedWorkload {
           }));
     }
 
-    /** The order of open SETs of one key rests on TCP, and the simulated network has none. So a key has one of them. */
+    /** The order of open SETs of one key rests on TCP, and simulated faults reorder messages. So a key has one. */
     private List<String> lines() {
       var set = new TreeSet<String>();
       return Stream
@@ -128,7 +128,6 @@ public final class PipelineWorkload implements JudgedWorkload {
 
   public PipelineWorkload(SimCluster cluster) {
     this.cluster = cluster;
-    this.random = cluster.kernel().stream("pipelines", 0);
     cluster.oracle().leaveOut(keys());
     if (cluster.kernel().stream("segments", 0).nextBoolean()) {
       cluster.useSegments();

@@ -9,8 +9,6 @@ import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
-import java.util.random.RandomGenerator;
 
 /**
  * Producers that push jobs onto two lists, and workers that wait for them with BLPOP. Some workers hang up while they
@@ -20,7 +18,6 @@ public final class QueueWorkload implements JudgedWorkload {
   private static final List<String> LISTS = List.of("jobs0", "jobs1");
 
   private final SimCluster cluster;
-  private final RandomGenerator random;
   private final Set<String> acknowledged = new TreeSet<>();
   private final Set<String> refused = new TreeSet<>();
   private final Set<String> taken = new TreeSet<>();
@@ -29,7 +26,6 @@ public final class QueueWorkload implements JudgedWorkload {
 
   public QueueWorkload(SimCluster cluster) {
     this.cluster = cluster;
-    this.random = cluster.kernel().stream("queues", 0);
     cluster.oracle().leaveOut(keys());
   }
 
@@ -41,49 +37,39 @@ public final class QueueWorkload implements JudgedWorkload {
   /** Workers are quicker than producers, so most of them wait. */
   @Override
   public void go() {
-    repeat(4L * cluster.config().thinkMillis(), this::push);
-    repeat(cluster.config().thinkMillis(), this::pop);
+    new SimClient(cluster, "producer", 4, this::push).next();
+    new SimClient(cluster, "worker", 1, this::pop).next();
   }
 
-  private void repeat(long mostMillis, BiConsumer<SimConnection, Runnable> client) {
-    if (cluster.kernel().now() < cluster.config().activeMillis()) {
-      cluster.kernel().after(1 + random.nextLong(mostMillis), () -> {
-        int node = random.nextInt(cluster.nodes().size());
-        if (cluster.node(node).isUp()) {
-          client.accept(cluster.clients().connect(node).at(Level.QUORUM), () -> repeat(mostMillis, client));
-        } else {
-          repeat(mostMillis, client);
-        }
-      });
-    }
+  private SimConnection connect(int node) {
+    return cluster.clients().connect(node).at(Level.QUORUM);
   }
 
-  private void push(SimConnection connection, Runnable then) {
+  private void push(SimClient client, int node) {
+    var connection = connect(node);
     var job = "job" + jobs++;
-    var list = anyList();
+    var list = client.random.oneOf(LISTS);
     connection.send(List.of("RPUSH " + list + " " + job, "LLEN " + list), replies -> {
       if (!replies.getFirst().isUncertain()) {
         (replies.getFirst().isResult() ? acknowledged : refused).add(job);
       }
-      then.run();
+      client.next();
     });
   }
 
-  private void pop(SimConnection connection, Runnable then) {
-    boolean hangsUp = random.nextInt(4) == 0;
-    long millis = random.nextLong(1, 2_000);
-    connection.send("BLPOP " + anyList() + " " + anyList() + " " + (hangsUp ? 0 : millis / 1_000.0), reply -> {
-      uncertainPops += reply.isUncertain() ? 1 : 0;
-      reply.strings().stream().skip(1).forEach(this::onTaken);
-      then.run();
-    });
+  private void pop(SimClient client, int node) {
+    var connection = connect(node);
+    boolean hangsUp = client.random.nextInt(4) == 0;
+    long millis = client.random.nextLong(1, 2_000);
+    connection.send("BLPOP " + client.random.oneOf(LISTS) + " " + client.random.oneOf(LISTS) + " "
+        + (hangsUp ? 0 : millis / 1_000.0), reply -> {
+          uncertainPops += reply.isUncertain() ? 1 : 0;
+          reply.strings().stream().skip(1).forEach(this::onTaken);
+          client.next();
+        });
     if (hangsUp) {
       cluster.kernel().after(millis / 10, connection::hangUp);
     }
-  }
-
-  private String anyList() {
-    return LISTS.get(random.nextInt(LISTS.size()));
   }
 
   private void onTaken(String job) {
@@ -94,7 +80,7 @@ public final class QueueWorkload implements JudgedWorkload {
   public void check() {
     cluster.clients().connect(0).send("EVAL show 2 " + String.join(" ", LISTS),
         rest -> rest.strings().forEach(this::onTaken));
-    cluster.kernel().runUntil(cluster.kernel().now() + CommandJudge.READ_MILLIS);
+    cluster.clients().awaitAnswers(CommandJudge.READ_MILLIS);
     acknowledged.removeAll(taken);
     refused.retainAll(taken);
     var violations = cluster.violations();

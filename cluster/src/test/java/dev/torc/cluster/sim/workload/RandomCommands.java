@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -65,7 +66,7 @@ public final class RandomCommands {
   private final String kinds;
   private final int names;
   private final List<String> forms;
-  private int values;
+  private AtomicInteger values = new AtomicInteger();
 
   /**
    * @param kinds some of {@link #ALL_KINDS} and {@link #FURTHER_KINDS}. With few kinds, more commands meet at a key
@@ -82,6 +83,13 @@ public final class RandomCommands {
         .toList();
   }
 
+  /** The same commands for another client. The values of both are distinct. */
+  RandomCommands drawnBy(RandomGenerator other) {
+    var drawn = new RandomCommands(other, kinds, names);
+    drawn.values = values;
+    return drawn;
+  }
+
   public List<String> keys() {
     return kinds.chars().mapToObj(Character::toString).flatMap(kind -> Stream.of(kind + 0, kind + 1)).toList();
   }
@@ -96,7 +104,7 @@ public final class RandomCommands {
 
   private String word(char place) {
     return switch (place) {
-      case 'v' -> String.valueOf(1_000 * ++values);
+      case 'v' -> String.valueOf(1_000 * values.incrementAndGet());
       case 'f' -> "f" + random.nextInt(names);
       case 'i' -> String.valueOf(random.nextInt(-names, names));
       case 'u' -> String.valueOf(random.nextInt(1, 6));

@@ -7,6 +7,7 @@ import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
@@ -37,10 +38,9 @@ public final class RepeatingWorkload implements JudgedWorkload {
     /** The numbers of the requests of its attempts. */
     private final List<Long> requests = new ArrayList<>();
     private final long begunAt = cluster.kernel().now();
-    private final boolean isPush = cluster.kernel().happens(0.5);
-    private final String line = isPush
-        ? "RPUSH " + anyList() + " name" + number
-        : "LMOVE " + anyList() + " " + anyList() + " LEFT RIGHT";
+    private final RandomStream random;
+    private final boolean isPush;
+    private final String line;
     private long deadlineMillis;
     private int attempts;
     private boolean isInDoubt;
@@ -48,11 +48,19 @@ public final class RepeatingWorkload implements JudgedWorkload {
     /** Null without a reply. */
     private String reply;
 
+    private Repeated(RandomStream random) {
+      this.random = random;
+      this.isPush = random.happens(0.5);
+      this.line = isPush
+          ? "RPUSH " + random.oneOf(LISTS) + " name" + number
+          : "LMOVE " + random.oneOf(LISTS) + " " + random.oneOf(LISTS) + " LEFT RIGHT";
+    }
+
     private void attempt() {
       var kernel = cluster.kernel();
-      var node = cluster.node((int) kernel.between(0, cluster.nodes().size() - 1));
+      var node = cluster.node(random.nextInt(cluster.nodes().size()));
       // Some attempts come long after the deadline, when the replicas have dropped the reply.
-      if (kernel.now() - begunAt > DEADLINE_MILLIS && !kernel.happens(0.5)) {
+      if (kernel.now() - begunAt > DEADLINE_MILLIS && !random.happens(0.5)) {
         end();
       } else if (!node.isUp() || kernel.now() > cluster.config().activeMillis()) {
         kernel.after(20, this::attempt);
@@ -62,8 +70,8 @@ public final class RepeatingWorkload implements JudgedWorkload {
         cluster.clients().connect(node.index()).observedBy(this::onRequest).send(
             "KV.ONCE id" + number + " " + deadlineMillis + " " + (isInDoubt ? attempt : 1) + " " + line,
             answer -> onReply(attempt, answer));
-        if (kernel.happens(0.4)) {
-          kernel.after(kernel.between(0, 30), () -> onReply(attempt, SimReply.LOST));
+        if (random.happens(0.4)) {
+          kernel.after(random.between(0, 30), () -> onReply(attempt, SimReply.LOST));
         }
       }
     }
@@ -85,22 +93,18 @@ public final class RepeatingWorkload implements JudgedWorkload {
         end();
       } else {
         isInDoubt |= answer.isUncertain();
-        cluster.kernel().after(cluster.kernel().happens(0.02) ? 4 * DEADLINE_MILLIS : 10, this::attempt);
+        cluster.kernel().after(random.happens(0.02) ? 4 * DEADLINE_MILLIS : 10, this::attempt);
       }
     }
 
     private void end() {
       hasEnded = true;
-      go();
+      next(random);
     }
   }
 
   public RepeatingWorkload(SimCluster cluster) {
     this.cluster = cluster;
-  }
-
-  private String anyList() {
-    return LISTS.get((int) cluster.kernel().between(0, LISTS.size() - 1));
   }
 
   @Override
@@ -110,9 +114,13 @@ public final class RepeatingWorkload implements JudgedWorkload {
 
   @Override
   public void go() {
+    next(cluster.kernel().nextStream("repeating"));
+  }
+
+  private void next(RandomStream random) {
     if (cluster.kernel().now() < cluster.config().activeMillis()) {
-      cluster.kernel().after(cluster.kernel().between(0, 2L * cluster.config().thinkMillis()), () -> {
-        commands.add(new Repeated());
+      cluster.kernel().after(random.between(0, 2L * cluster.config().thinkMillis()), () -> {
+        commands.add(new Repeated(random));
         commands.getLast().attempt();
       });
     }
@@ -140,7 +148,7 @@ public final class RepeatingWorkload implements JudgedWorkload {
     }
     var found = new ArrayList<String>();
     cluster.clients().connect(0).send("EVAL show 3 " + String.join(" ", LISTS), reply -> found.addAll(reply.strings()));
-    cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
+    cluster.clients().awaitAnswers(1_500);
     Collections.sort(pushed);
     Collections.sort(found);
     cluster.violations().check(found.equals(pushed), Invariant.ELEMENTS_ARE_AS_WRITTEN,

@@ -9,6 +9,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
@@ -50,9 +51,9 @@ public final class ScanWorkload {
     return ranges;
   }
 
-  void refresh(int node, Runnable then) {
+  void refresh(RandomStream random, int node, Runnable then) {
     long number = cluster.clients().nextWrite();
-    var key = keys.get((int) cluster.kernel().between(0, KEYS - 1));
+    var key = random.oneOf(keys);
     var content = Content.of(WriteNumbers.value(number, 0));
     var write = Asked.write(key, content, Level.QUORUM);
     cluster.clients().ask(node, write, number, false, outcome -> {

@@ -12,6 +12,7 @@ import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.KeyHistory;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /**
  * Clients with sessions that read and write at low levels through any node. Some sessions remember only a few keys
@@ -39,10 +39,12 @@ public final class SessionWorkload {
      * of the key. It only gets a later dot.
      */
     final boolean remembersAll;
+    final RandomStream random;
     Session session;
     final TreeMap<Key, BitSet> seen = new TreeMap<>();
 
-    Client(boolean remembersAll) {
+    Client(boolean remembersAll, RandomStream random) {
+      this.random = random;
       this.remembersAll = remembersAll;
       this.session = remembersAll ? new Session() : new Session(REMEMBERED_KEYS);
     }
@@ -54,17 +56,15 @@ public final class SessionWorkload {
 
   private final SimCluster cluster;
   private final List<Key> keys;
-  private final RandomGenerator sloppy;
 
   public SessionWorkload(SimCluster cluster, List<Key> keys) {
     this.cluster = cluster;
-    this.sloppy = cluster.kernel().stream("sloppy sessions", 0);
     this.keys = keys;
   }
 
   public void go() {
-    next(new Client(true));
-    next(new Client(false));
+    next(new Client(true, cluster.kernel().nextStream("session")));
+    next(new Client(false, cluster.kernel().nextStream("session")));
   }
 
   private void next(Client client) {
@@ -72,16 +72,16 @@ public final class SessionWorkload {
     if (kernel.now() >= cluster.config().activeMillis()) {
       return;
     }
-    kernel.after(kernel.between(0, 2L * cluster.config().thinkMillis()), () -> {
-      int node = (int) kernel.between(0, cluster.nodes().size() - 1);
+    kernel.after(client.random.between(0, 2L * cluster.config().thinkMillis()), () -> {
+      int node = client.random.nextInt(cluster.nodes().size());
       if (!cluster.node(node).isUp()) {
         next(client);
         return;
       }
-      if (kernel.happens(0.1)) {
+      if (client.random.happens(0.1)) {
         moveOn(client, node);
       }
-      act(client, node, keys.get((int) kernel.between(0, keys.size() - 1)));
+      act(client, node, client.random.oneOf(keys));
     });
   }
 
@@ -98,23 +98,25 @@ public final class SessionWorkload {
   }
 
   private void act(Client client, int node, Key key) {
-    long dice = cluster.kernel().between(0, 9);
+    long dice = client.random.between(0, 9);
     if (dice < 5) {
-      ask(client, node, rules(client, node).read(new Request.Read(key, Asked.terms(dice == 4 ? Level.STRONG : level()),
-          Asked.ANY_ANSWER)), -1);
+      ask(client, node,
+          rules(client, node).read(new Request.Read(key, Asked.terms(dice == 4 ? Level.STRONG : level(client)),
+              Asked.ANY_ANSWER)),
+          -1);
     } else if (dice < 9) {
       long number = cluster.clients().nextWrite();
       var causality = new Causality(Optional.empty(), client.session.seen(key), false);
       var content = dice == 8 ? WriteNumbers.tombstone(number) : Content.of(WriteNumbers.value(number, 0));
-      ask(client, node, new Request.Write(key, content, false, causality, Asked.terms(level())), number);
+      ask(client, node, new Request.Write(key, content, false, causality, Asked.terms(level(client))), number);
     } else {
       long number = cluster.clients().nextWrite();
       ask(client, node, Asked.write(key, Content.of(WriteNumbers.value(number, 0)), Level.STRONG), number);
     }
   }
 
-  private Level level() {
-    return cluster.kernel().happens(0.7) ? Level.ONE : sloppy.nextBoolean() ? Level.SLOPPY : Level.QUORUM;
+  private Level level(Client client) {
+    return client.random.happens(0.7) ? Level.ONE : client.random.nextBoolean() ? Level.SLOPPY : Level.QUORUM;
   }
 
   private SessionRules rules(Client client, int node) {

@@ -6,6 +6,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
@@ -35,7 +36,7 @@ public final class SortedSetWorkload implements JudgedWorkload {
 
   public SortedSetWorkload(SimCluster cluster) {
     this.cluster = cluster;
-    this.kinds = cluster.kernel().happens(0.5) ? 95 : 100;
+    this.kinds = cluster.kernel().stream("sorted set", 0).happens(0.5) ? 95 : 100;
   }
 
   @Override
@@ -49,35 +50,26 @@ public final class SortedSetWorkload implements JudgedWorkload {
 
   @Override
   public void go() {
-    var kernel = cluster.kernel();
-    if (kernel.now() < cluster.config().activeMillis()) {
-      kernel.after(kernel.between(0, 2L * cluster.config().thinkMillis()), () -> {
-        int node = (int) kernel.between(0, cluster.nodes().size() - 1);
-        if (cluster.node(node).isUp()) {
-          next(node);
-        } else {
-          go();
-        }
-      });
-    }
+    new SimClient(cluster, "sorted set", 2, this::next).next();
   }
 
-  private void next(int node) {
-    long dice = cluster.kernel().between(0, kinds - 1);
-    int member = (int) cluster.kernel().between(0, MEMBERS - 1);
+  private void next(SimClient client, int node) {
+    long dice = client.random.between(0, kinds - 1);
+    int member = client.random.nextInt(MEMBERS);
     if (dice < 35) {
-      write(node, member, true);
+      write(client, node, member, true);
     } else if (dice < 45) {
-      write(node, member, false);
+      write(client, node, member, false);
     } else if (dice < 80) {
-      double from = cluster.kernel().between(0, PLACES - 1);
-      boolean isWhole = cluster.kernel().happens(0.3);
-      range(node, isWhole ? 0 : from, isWhole ? PLACES : from + 1 + cluster.kernel().between(0, 2), this::go);
+      double from = client.random.between(0, PLACES - 1);
+      boolean isWhole = client.random.happens(0.3);
+      range(client.random, node, isWhole ? 0 : from, isWhole ? PLACES : from + 1 + client.random.between(0, 2),
+          client::next);
     } else if (dice < 95) {
-      count(node, this::go);
+      count(node, client::next);
     } else {
       var op = begin(CollectionOp.Kind.DELETE, List.of());
-      op.send(cluster, node, "DEL " + KEY.bytes(), reply -> {}, this::go);
+      op.send(cluster, node, "DEL " + KEY.bytes(), reply -> {}, client::next);
     }
   }
 
@@ -87,18 +79,18 @@ public final class SortedSetWorkload implements JudgedWorkload {
     return op;
   }
 
-  private void write(int node, int member, boolean adds) {
+  private void write(SimClient client, int node, int member, boolean adds) {
     var op = begin(adds ? CollectionOp.Kind.PUT : CollectionOp.Kind.REMOVE, List.of(member));
-    op.score = (double) cluster.kernel().between(0, PLACES - 1) * WRITES + op.number;
+    op.score = (double) client.random.between(0, PLACES - 1) * WRITES + op.number;
     var line = adds ? "ZADD " + KEY.bytes() + " " + op.score : "ZREM " + KEY.bytes();
-    op.send(cluster, node, line + " " + (char) ('a' + member), reply -> {}, this::go);
+    op.send(cluster, node, line + " " + (char) ('a' + member), reply -> {}, client::next);
   }
 
-  private void range(int node, double fromPlace, double toPlace, Runnable then) {
+  private void range(RandomStream random, int node, double fromPlace, double toPlace, Runnable then) {
     var op = begin(CollectionOp.Kind.RANGE, List.of(0, 1, 2, 3));
     op.from = fromPlace * WRITES;
     op.to = toPlace * WRITES;
-    if (cluster.kernel().happens(0.5)) {
+    if (random.happens(0.5)) {
       op.send(cluster, node, "ZRANGEBYSCORE " + KEY.bytes() + " " + op.from + " (" + op.to + " WITHSCORES", reply -> {
         var pairs = reply.strings();
         for (int i = 0; i < pairs.size(); i += 2) {
@@ -107,8 +99,8 @@ public final class SortedSetWorkload implements JudgedWorkload {
       }, then);
       return;
     }
-    boolean isReversed = cluster.kernel().happens(0.5);
-    int limit = (int) cluster.kernel().between(1, MEMBERS);
+    boolean isReversed = random.happens(0.5);
+    int limit = (int) random.between(1, MEMBERS);
     page(op, node, new Selected.Range(TYPE, Optional.of(StoredScore.of(op.from)), Optional.of(StoredScore.of(op.to)),
         isReversed, 0, limit, List.of()), then);
   }
@@ -144,9 +136,9 @@ public final class SortedSetWorkload implements JudgedWorkload {
   @Override
   public void check() {
     for (int node = 0; node < cluster.nodes().size(); node++) {
-      range(node, 0, PLACES, () -> {});
+      range(cluster.kernel().stream("last range", node), node, 0, PLACES, () -> {});
       count(node, () -> {});
-      cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
+      cluster.clients().awaitAnswers(1_500);
     }
     new CollectionJudge(history, cluster.violations()).judge();
   }

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.workload;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
@@ -12,19 +13,21 @@ public final class StormWorkload {
   private static final int CLIENTS = 3 * SimConfig.MAX_OPEN;
 
   private final SimCluster cluster;
+  private final RandomStream random;
   private final List<Key> keys;
 
   public StormWorkload(SimCluster cluster, List<Key> keys) {
     this.cluster = cluster;
+    this.random = cluster.kernel().stream("storms", 0);
     this.keys = keys;
   }
 
   public void go() {
     var kernel = cluster.kernel();
     if (cluster.config().storms()) {
-      kernel.after(kernel.between(1_000, 4_000), () -> {
+      kernel.after(random.between(1_000, 4_000), () -> {
         if (kernel.now() < cluster.config().activeMillis()) {
-          come((int) kernel.between(0, cluster.nodes().size() - 1));
+          come(random.nextInt(cluster.nodes().size()));
           go();
         }
       });

@@ -33,9 +33,13 @@ public record StringClients(List<Key> keys, List<Key> otherKeys, ScanWorkload sc
     }
     new SessionWorkload(cluster, keys).go();
     new StormWorkload(cluster, keys).go();
-    if (seed % HOT_KEY_EVERY == FIRST_HOT_KEY) {
+    if (hasHotKey(seed)) {
       new HotKeyWorkload(cluster, keys.getFirst()).go();
     }
     return new StringClients(keys, scans.keys(), scans);
+  }
+
+  public static boolean hasHotKey(long seed) {
+    return seed % HOT_KEY_EVERY == FIRST_HOT_KEY;
   }
 }

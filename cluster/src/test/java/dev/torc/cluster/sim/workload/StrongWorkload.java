@@ -30,35 +30,27 @@ public final class StrongWorkload {
 
   /** Starts one more client. */
   public void go() {
-    var kernel = cluster.kernel();
-    if (kernel.now() < cluster.config().activeMillis()) {
-      kernel.after(kernel.between(0, 6L * cluster.config().thinkMillis()), () -> {
-        int node = (int) kernel.between(0, cluster.nodes().size() - 1);
-        if (cluster.node(node).isUp()) {
-          ask(node, keys.get((int) kernel.between(0, keys.size() - 1)));
-        } else {
-          go();
-        }
-      });
-    }
+    new SimClient(cluster, "strong", 6, this::ask).next();
   }
 
-  private void ask(int node, Key key) {
-    var kernel = cluster.kernel();
-    if (kernel.happens(0.4)) {
+  private void ask(SimClient client, int node) {
+    var key = client.random.oneOf(keys);
+    if (client.random.happens(0.4)) {
       cluster.clients().ask(node, Asked.read(key, Level.STRONG), -1, false, outcome -> {
         if (outcome instanceof Outcome.Found found) {
           contexts.put(key, Context.of(found.record().version()));
         }
-        go();
+        client.next();
       });
       return;
     }
     long number = cluster.clients().nextWrite();
-    long expiry = kernel.happens(0.2) ? cluster.node(node).moment().wallMillis() + kernel.between(1, 3_000) : 0;
+    long expiry = client.random.happens(0.2)
+        ? cluster.node(node).moment().wallMillis() + client.random.between(1, 3_000)
+        : 0;
     var content = Content.of(WriteNumbers.value(number, 0), expiry);
-    cluster.clients().ask(node, kernel.happens(0.3)
+    cluster.clients().ask(node, client.random.happens(0.3)
         ? new Request.Swap(key, contexts.getOrDefault(key, Context.NOTHING), content, false, ChosenLevels.MAJORITY)
-        : Asked.write(key, content, Level.STRONG), number, false, outcome -> go());
+        : Asked.write(key, content, Level.STRONG), number, false, outcome -> client.next());
   }
 }

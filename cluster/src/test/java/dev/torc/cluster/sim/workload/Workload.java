@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
+import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
@@ -33,6 +34,8 @@ public final class Workload {
   private static final int OTHER_DATABASE = 1;
 
   private final SimCluster cluster;
+  private final SimClient client;
+  private final RandomStream random;
   private final ScanWorkload scans;
   private final BatchWorkload batches;
   private final List<Key> keys = new ArrayList<>();
@@ -43,13 +46,15 @@ public final class Workload {
 
   public Workload(SimCluster cluster, ScanWorkload scans, TreeMap<Key, Context> shared) {
     this.cluster = cluster;
+    this.client = new SimClient(cluster, "strings", 1, (self, node) -> next(node));
+    this.random = client.random;
     this.scans = scans;
     this.shared = shared;
     int last = cluster.config().keys() - 1;
     for (int i = 0; i <= last; i++) {
       keys.add(i == last && i > 0 ? Key.of(OTHER_DATABASE, Bytes.of("key0")) : Key.of(Bytes.of("key" + i)));
     }
-    this.batches = new BatchWorkload(cluster, List.copyOf(keys));
+    this.batches = new BatchWorkload(cluster, random, List.copyOf(keys));
     keys.add(LATEST);
     cluster.oracle().of(LATEST).keepsLatestOnly();
   }
@@ -59,23 +64,16 @@ public final class Workload {
   }
 
   public void go() {
-    if (cluster.kernel().now() < cluster.config().activeMillis()) {
-      cluster.kernel().after(cluster.kernel().between(0, cluster.config().thinkMillis()), this::next);
-    }
+    client.next();
   }
 
-  private void next() {
-    int node = (int) cluster.kernel().between(0, cluster.nodes().size() - 1);
-    if (!cluster.node(node).isUp()) {
-      go();
-      return;
-    }
-    if (cluster.kernel().happens(BatchWorkload.PART)) {
+  private void next(int node) {
+    if (random.happens(BatchWorkload.PART)) {
       batches.run(node, this::go);
       return;
     }
-    var key = keys.get((int) cluster.kernel().between(0, keys.size() - 1));
-    long dice = cluster.kernel().between(0, 99);
+    var key = random.oneOf(keys);
+    long dice = random.between(0, 99);
     if (dice < 35) {
       read(node, key);
     } else if (dice < 90) {
@@ -87,19 +85,19 @@ public final class Workload {
     } else if (dice < 94) {
       cluster.clients().ask(node, new Request.CountAll(0, SlotRange.ALL), -1, false, outcome -> go());
     } else if (dice < 97) {
-      scans.refresh(node, this::go);
+      scans.refresh(random, node, this::go);
     } else {
       scans.scan(node, this::go);
     }
   }
 
   private void read(int node, Key key) {
-    var known = cluster.kernel().happens(0.5) ? contexts : shared;
-    var after = cluster.kernel().happens(0.2) ? known.getOrDefault(key, Context.NOTHING) : Context.NOTHING;
-    boolean bounded = cluster.kernel().happens(0.4);
-    var bound = new ReadBound(after, bounded ? cluster.kernel().between(0, 1_500) : ReadBound.ANY_AGE,
+    var known = random.happens(0.5) ? contexts : shared;
+    var after = random.happens(0.2) ? known.getOrDefault(key, Context.NOTHING) : Context.NOTHING;
+    boolean bounded = random.happens(0.4);
+    var bound = new ReadBound(after, bounded ? random.between(0, 1_500) : ReadBound.ANY_AGE,
         key.equals(LATEST));
-    var level = bounded && cluster.kernel().happens(0.6) ? Level.ONE : level();
+    var level = bounded && random.happens(0.6) ? Level.ONE : level();
     cluster.clients().ask(node, new Request.Read(key, Asked.terms(level), bound), -1, false, outcome -> {
       if (outcome instanceof Outcome.Found found) {
         contexts.put(key, Context.of(found.record().version()));
@@ -120,7 +118,7 @@ public final class Workload {
     var content = content(number, node, dice);
     var lossy = new Causality(causality.context(), causality.seen(), key.equals(LATEST));
     var request = new Request.Write(key, content, dice >= 89 && !content.isTombstone(), lossy,
-        Asked.terms(cluster.kernel().happens(0.1) ? Level.ANY : level()));
+        Asked.terms(random.happens(0.1) ? Level.ANY : level()));
     cluster.clients().ask(node, request, number, forged, outcome -> {
       if (outcome instanceof Outcome.Written written) {
         contexts.put(key, written.context());
@@ -137,10 +135,9 @@ public final class Workload {
 
   /** Asks whether replicas hold some of the client's last writes. */
   private void confirm(int node) {
-    var kernel = cluster.kernel();
-    var writes = made.subList(Math.max(0, made.size() - (int) kernel.between(1, 4)), made.size());
-    var confirm = new Request.Confirm(writes, (int) kernel.between(0, 3), kernel.happens(0.5), kernel.happens(0.5),
-        kernel.between(1, 1_000));
+    var writes = made.subList(Math.max(0, made.size() - (int) random.between(1, 4)), made.size());
+    var confirm = new Request.Confirm(writes, (int) random.between(0, 3), random.happens(0.5), random.happens(0.5),
+        random.between(1, 1_000));
     cluster.clients().ask(node, confirm, -1, false, outcome -> go());
   }
 
@@ -149,12 +146,12 @@ public final class Workload {
       return WriteNumbers.tombstone(number);
     }
     int bytes = dice % 7 == 0 ? SimConfig.LARGE_BYTES * 3 : 0;
-    long expiry = dice % 8 == 1 ? cluster.node(node).moment().wallMillis() + cluster.kernel().between(1, 3_000) : 0;
+    long expiry = dice % 8 == 1 ? cluster.node(node).moment().wallMillis() + random.between(1, 3_000) : 0;
     return Content.of(WriteNumbers.value(number, bytes), expiry);
   }
 
   private Level level() {
-    long dice = cluster.kernel().between(0, 14);
+    long dice = random.between(0, 14);
     return dice > 11
         ? Level.SLOPPY
         : dice == 0
@@ -173,10 +170,9 @@ public final class Workload {
    * before the cluster existed.
    */
   private VersionVector forge(VersionVector honest) {
-    var kernel = cluster.kernel();
-    long actor = honest.size() > 0 && kernel.happens(0.7) ? honest.actorAt(0) : kernel.random().nextLong();
+    long actor = honest.size() > 0 && random.happens(0.7) ? honest.actorAt(0) : random.nextLong();
     long farFuture = cluster.node(0).moment().wallMillis() + 5 * SimConfig.WORST_OFFSET_MILLIS;
-    boolean past = honest.indexOf(actor) < 0 && kernel.happens(0.5);
-    return honest.with(new Dot(actor, past ? kernel.between(1, 1_000) : Hlc.atMillis(farFuture)));
+    boolean past = honest.indexOf(actor) < 0 && random.happens(0.5);
+    return honest.with(new Dot(actor, past ? random.between(1, 1_000) : Hlc.atMillis(farFuture)));
   }
 }

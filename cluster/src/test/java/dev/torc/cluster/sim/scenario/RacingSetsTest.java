@@ -1,0 +1,49 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.sim.kernel.RandomStream;
+import dev.torc.cluster.sim.kernel.Seeds;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Clients of healthy nodes with several event loops set one key at the same time. */
+class RacingSetsTest {
+  private static final int NODES = 3;
+  private static final int CLIENTS = 4;
+  private static final int RACES = 60;
+
+  @Test
+  void eachGetsOkAndTheKeyKeepsTheLastValueOfSomeClient() {
+    Seeds.of(3).forEach(seed -> {
+      var keys = IntStream.range(0, RACES).mapToObj(i -> "{a}" + i).toArray(String[]::new);
+      var schedule = new Schedule();
+      schedule.seed = seed;
+      schedule.begin(SimConfig.calm(NODES, SimConfig.Sync.ALWAYS, 400).drawingThreads(), false, keys);
+      Stream.of(keys).forEach(key -> race(schedule, key, schedule.cluster.kernel().nextStream("race")));
+      assertThat(schedule.cluster.violations().found()).isEmpty();
+    });
+  }
+
+  /** Large values are not coalesced. So two of them in one pipeline are open at the same time. */
+  private static void race(Schedule schedule, String key, RandomStream random) {
+    schedule.cluster.nodes().forEach(node -> node.disk().take(random.between(1, 4)));
+    var set = "SET " + key + " " + "v".repeat(random.nextBoolean() ? 1 : 2 * SimConfig.LARGE_BYTES);
+    var replies = new ArrayList<List<String>>();
+    for (int i = 0; i < CLIENTS; i++) {
+      var connection = schedule.connect(random.nextInt(NODES));
+      replies.add(random.nextBoolean()
+          ? schedule.pipe(connection, set + "last")
+          : schedule.pipe(connection, set + "first", set + "last"));
+      schedule.pass(random.nextInt(3));
+    }
+    schedule.passUntil(() -> replies.stream().noneMatch(List::isEmpty));
+    assertThat(replies.stream().flatMap(List::stream)).as("seed %d, %s", schedule.seed, key).containsOnly("+OK");
+    assertThat(schedule.call(schedule.connect(0), "GET " + key).getFirst()).as("seed %d, %s", schedule.seed, key)
+        .endsWith("last");
+  }
+}
