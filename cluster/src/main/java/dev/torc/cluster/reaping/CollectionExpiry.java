@@ -29,13 +29,12 @@ public final class CollectionExpiry implements BackgroundTask {
   static final int MOST_OPEN = 128;
   /** How long the other replicas leave a key to the first one. */
   static final long PATIENCE_MILLIS = 2_500;
-  /** No client waits. A request that is applied after its timeout sends no event. */
-  static final long TIMEOUT_MILLIS = 5_000;
 
   private final Supplier<Optional<Expired>> overdue;
   private final Function<Key, Bytes> programs;
   private final Consumer<Bytes> results;
   private final ToIntFunction<Key> replicasOf;
+  private final long timeoutMillis;
   private final TreeSet<Key> open = new TreeSet<>();
 
   /**
@@ -43,9 +42,11 @@ public final class CollectionExpiry implements BackgroundTask {
    * @param programs a program that removes what has expired of a key
    * @param results receives what each such program has answered
    * @param replicasOf N of a key by the policy of its prefix; 0: the ring's
+   * @param timeoutMillis of a request. One that is applied later sends no event
    */
   public CollectionExpiry(Supplier<Optional<Expired>> overdue, Function<Key, Bytes> programs,
-      Consumer<Bytes> results, ToIntFunction<Key> replicasOf) {
+      Consumer<Bytes> results, ToIntFunction<Key> replicasOf, long timeoutMillis) {
+    this.timeoutMillis = timeoutMillis;
     this.results = results;
     this.overdue = overdue;
     this.programs = programs;
@@ -62,7 +63,7 @@ public final class CollectionExpiry implements BackgroundTask {
       var key = next.get().key();
       if (isDueHere(next.get(), context) && open.add(key)) {
         var request = new Request.Ordered(List.of(key), programs.apply(key),
-            ChosenLevels.MAJORITY, TIMEOUT_MILLIS, false, false);
+            ChosenLevels.MAJORITY, timeoutMillis, false, false);
         context.begin(request, (outcome, later) -> onEnded(key, outcome, later));
       }
     }

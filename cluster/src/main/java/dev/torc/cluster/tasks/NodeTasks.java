@@ -47,7 +47,8 @@ public final class NodeTasks {
         new Reaper(config.reaping(), host::replicasOf),
         new LedgerWatch(host.ledger()),
         new ElementSweep(config.dropMillis()),
-        new CollectionExpiry(host::nextOverdue, host::beginRemoval, host::onRemoved, host::replicasOf),
+        new CollectionExpiry(host::nextOverdue, host::beginRemoval, host::onRemoved, host::replicasOf,
+            config.requestMillis()),
         new ExpiryWatch(host::nextExpired, host::nextExpiredAtPeer, host::replicasOf, host::onExpired),
         new Baselines(config.reaping(), host::replicasOf, config.maxVersionEntries()));
   }

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CollectionExpiryTest {
+  private static final long TIMEOUT_MILLIS = 5_000;
   private static final Moment NOW = new Moment(1_000, 1_000_000);
   private static final Ring RING = Ring.of(
       IntStream.range(0, 3).mapToObj(i -> new RingMember(new NodeId(i + 1), i, 1, "", "")).toList(), 3);
@@ -37,7 +38,7 @@ class CollectionExpiryTest {
     var node = node(0);
     var begun = begun(node, 0, 1);
     assertThat(begun).extracting(Effect.Begin::request).containsExactly(
-        new Request.Ordered(List.of(key(0)), key(0).bytes(), ChosenLevels.MAJORITY, CollectionExpiry.TIMEOUT_MILLIS,
+        new Request.Ordered(List.of(key(0)), key(0).bytes(), ChosenLevels.MAJORITY, TIMEOUT_MILLIS,
             false, false));
     assertThat(begun(node, 0, 1)).as("a key has one open request").isEmpty();
     node.onOutcome(begun.getFirst().ticket(), executed(), NOW);
@@ -83,7 +84,8 @@ class CollectionExpiryTest {
   }
 
   private Upkeep node(int place) {
-    var task = new CollectionExpiry(() -> Optional.ofNullable(overdue.poll()), Key::bytes, results::add, key -> 0);
+    var task = new CollectionExpiry(() -> Optional.ofNullable(overdue.poll()), Key::bytes, results::add, key -> 0,
+        TIMEOUT_MILLIS);
     var node = new Upkeep(OWNERS.get(place), new HybridClock(0, 5_000), new SplittableRandom(1), List.of(task));
     node.onRing(RING, NOW);
     OWNERS.forEach(peer -> node.onPeerUp(peer, NOW));
