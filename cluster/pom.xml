@@ -11,7 +11,7 @@
 
   <properties>
     <!-- The simulation runs long enough for Java's second compiler. -->
-    <tests.compiler>-XX:+TieredCompilation</tests.compiler>
+    <tests.compiler>@src/test/jvm.options</tests.compiler>
   </properties>
 
   <dependencies>
