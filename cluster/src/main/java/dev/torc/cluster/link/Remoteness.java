@@ -27,7 +27,7 @@ public final class Remoteness {
   /** Called about once a second. Returns the present step. */
   public int update(NodeId self, Ring ring, PeerEstimates estimates, Predicate<NodeId> isLive) {
     var times = new ArrayList<Long>();
-    // A node without slots, or without a majority, would search all slots in vain.
+    // A node without slots, or without a majority, would otherwise search all slots.
     boolean hasAny = ring.preferenceLists().stream().anyMatch(replicas -> isServed(replicas, self, isLive));
     for (int i = 0; i < Slot.COUNT && times.size() < MAX_SLOTS && hasAny; i++) {
       var replicas = ring.preferenceList(i * STRIDE % Slot.COUNT);

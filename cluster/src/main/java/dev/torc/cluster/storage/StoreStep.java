@@ -386,7 +386,7 @@ public sealed interface StoreStep
      * @param actor stamps the write; {@link Hint#NO_ACTOR} for the slot's own actor
      */
     Applied applyAs(long actor, StoredRecord current, Stamper at) {
-      if (hidden.isPresent() && !hidden.get().isSkipped() && current.hasSuperseded(hidden.get().dot())) {
+      if (hidden.isPresent() && !hidden.get().mayRepeatIn(current)) {
         return new Applied(current, new StoreAnswer.Held(current));
       }
       if (causality.isOverdue(at.now().wallMillis())) {
@@ -548,11 +548,28 @@ public sealed interface StoreStep
    * writes that the other replicas held.
    *
    * @param behindHlc the rank of the latest write that the other replicas held before it
-   * @param isSkipped whether it is made again although a batch, a read or a hidden write has removed it
    */
-  record Hidden(Dot dot, long behindHlc, boolean isSkipped) {
+  record Hidden(Dot dot, long behindHlc, Despite despite) {
+    /** What may have superseded the write without preventing its repetition. */
+    public enum Despite {
+      NOTHING,
+      /** Strings of racing writes. A batch may have consumed the value, and a deletion must stay. */
+      STRINGS,
+      /** A batch or a read has removed it while it was hidden. */
+      ANYTHING
+    }
+
     public Hidden(Dot dot, long behindHlc) {
-      this(dot, behindHlc, false);
+      this(dot, behindHlc, Despite.NOTHING);
+    }
+
+    public boolean mayRepeatIn(StoredRecord current) {
+      return switch (despite) {
+        case NOTHING -> !current.hasSuperseded(dot);
+        case STRINGS -> !current.mayHaveBatchAfter(dot) && current.siblings().stream().map(Sibling::content)
+            .noneMatch(it -> it.isTombstone() || it.isCount() || it.isCollection());
+        case ANYTHING -> true;
+      };
     }
   }
 

@@ -20,6 +20,7 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.StoreStep.Hidden.Despite;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -56,7 +57,7 @@ import java.util.Optional;
  * <p>
  * Another client may have replaced the write in this store by then. Its value must then be above the older one, and at
  * a quorum too. Otherwise reads would still return the older value after this write was acknowledged. If that value is
- * hidden too, its coordinator may never learn of it. So a blind write is made again. It waits instead for a later write
+ * hidden too, its coordinator may never learn of it. So a plain write is made again. It waits instead for a later write
  * of this coordinator, which may be of the same client ({@link WriteOrder}).
  *
  * <p>
@@ -437,23 +438,19 @@ public final class WriteCoordination extends Coordination {
     // The write that hides this one has not seen it. So a read that keeps only the latest sibling has dropped this one.
     boolean wasDropped = isOnly && !hasBatch && write.causality().latestOnly() && latest.rank() == before.rank()
         && latest.dot().actor() == before.actor();
+    var racing = new StoreStep.Hidden(dot, before.rank(), Despite.STRINGS);
     if (wasDropped || latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
         && Hlc.millis(latest.rank()) > context.now().wallMillis()) {
-      putAboveSuccessor(context);
+      put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), Despite.ANYTHING)), context);
     } else if (hasBatch || isOnly || latest.rank() > before.rank()
         || place.isOvertaken(write.level(), replication.holders())) {
       replicate(present, context);
-    } else if (place.isLast() && write.causality().context().isEmpty() && !write.content().isCollection()
-        && present.siblings().stream().noneMatch(it -> it.content().isCount() || it.content().isCollection())) {
-      putAboveSuccessor(context);
+    } else if (place.isLast() && write.isPlain() && racing.mayRepeatIn(present)) {
+      put(newPut(context).above(racing), context);
     } else {
       phase = Phase.REPLACED;
       context.lateAfter(this, hedgeMillis(replicas.nodes(), 0, context));
     }
-  }
-
-  private void putAboveSuccessor(EventContext context) {
-    put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), true)), context);
   }
 
   private static void announce(StoreAnswer.Stored stored, EventContext context) {

@@ -21,6 +21,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WriteTranscriptTest extends Transcript {
@@ -94,14 +95,42 @@ class WriteTranscriptTest extends Transcript {
     nothingIsOpen();
   }
 
-  @Test
-  void aWriteIsMadeAgainIfAHiddenWriteOfAnotherCoordinatorHasReplacedIt() {
-    ask(write("v", Level.QUORUM));
+  private static Request.Write plainWrite() {
+    return new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, Asked.terms(Level.QUORUM),
+        Request.Write.NO_LINE, List.of(), true);
+  }
+
+  private void hidePlainWrite() {
+    ask(plainWrite());
     stores(1, stored(MINE));
     answers(2, merged(HLC + 7));
+  }
+
+  @Test
+  void aPlainWriteIsMadeAgainIfAHiddenWriteOfAnotherCoordinatorHasReplacedIt() {
+    hidePlainWrite();
     says(stores(4, held(then(MINE, "w", 9, HLC + 1))),
         store(5, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC)
-            .above(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7, true))));
+            .above(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7, StoreStep.Hidden.Despite.STRINGS))));
+  }
+
+  @Test
+  void aPlainWriteIsNotMadeAgainIfABatchMayHaveConsumedIt() {
+    hidePlainWrite();
+    says(stores(4, held(then(then(MINE, "b", Dot.BATCHES, HLC + 1), "w", 9, HLC + 2))));
+  }
+
+  @Test
+  void aPlainWriteIsNotMadeAgainAboveItsDeletion() {
+    hidePlainWrite();
+    says(stores(4, held(MINE.update(MINE.version(), new Dot(9, HLC + 1), Content.TOMBSTONE))));
+  }
+
+  @Test
+  void aPlainWriteIsNotMadeAgainAboveALaterOneOfItsCoordinator() {
+    hidePlainWrite();
+    ask(write("w", Level.QUORUM));
+    says(stores(4, held(then(MINE, "w", 9, HLC + 1))));
   }
 
   @Test
@@ -110,10 +139,9 @@ class WriteTranscriptTest extends Transcript {
     ask(write("v", Level.QUORUM));
     stores(1, stored(MINE));
     answers(2, merged(HLC + 7));
-    ask(write("w", Level.QUORUM));
     says(stores(4, held(hidden)));
-    says(afterMillis(LATE + 8), store(7, putAbove(HLC + 7)));
-    says(stores(7, held(hidden)));
+    says(afterMillis(LATE + 8), store(5, putAbove(HLC + 7)));
+    says(stores(5, held(hidden)));
     assertThat(timeOut()).contains(reply(new Outcome.Uncertain(
         "an older value with a later time hides the write, and the write was not repeated in 1000 ms")));
     nothingIsOpen();
