@@ -64,14 +64,14 @@ public final class QuietEnd {
     boolean hasCompared = cluster.compares();
     cluster.compare();
     heal();
+    pass(RECOVERY_MILLIS);
     if (hasCompared) {
-      await(CONVERGENCE_MILLIS, () -> isAtRest() && areEqual(keys) && areEqual(others));
+      await(CONVERGENCE_MILLIS - RECOVERY_MILLIS, () -> isAtRest() && areEqual(keys) && areEqual(others));
       checkNothingIsOpen();
       checkConverged(keys);
       checkConverged(others);
       checkTrees();
     }
-    pass(RECOVERY_MILLIS);
     cluster.becomeWell();
     for (var key : keys) {
       cluster.nodes().forEach(node -> useAll(node, key));
