@@ -176,7 +176,8 @@ public final class FrameQueue {
       return 0;
     }
     var stream = begun.peek();
-    int length = Math.min(Math.min(maxBytes, chunkBytes), stream.message.length - stream.sent);
+    int length = Math.min(Math.min(maxBytes, chunkBytes - stream.sent % chunkBytes),
+        stream.message.length - stream.sent);
     boolean last = stream.sent + length == stream.message.length;
     small.i32(length + 5).u8(last ? LAST_CHUNK : CHUNK).i32(stream.id).raw(stream.message, stream.sent, length);
     stream.sent += length;
@@ -187,7 +188,7 @@ public final class FrameQueue {
       if (stream.equals(awaited)) {
         releaseBehind();
       }
-    } else if (stream.sent % chunkBytes < length) {
+    } else if (stream.sent % chunkBytes == 0) {
       begun.add(begun.remove());
     }
     return length;

@@ -216,4 +216,21 @@ class FrameQueueTest {
     new SplittableRandom(seed).nextBytes(bytes);
     return bytes;
   }
+
+  @Test
+  void largeMessagesOfOneSizeEndInTheirOrderWhateverRoomEachCutHas() {
+    var rooms = new SplittableRandom(1);
+    for (int run = 0; run < 100; run++) {
+      var both = new FrameQueue(64, 1_000);
+      both.offer(new byte[400]);
+      var second = new byte[400];
+      Arrays.fill(second, (byte) 1);
+      both.offer(second);
+      var lastByte = new byte[1];
+      while (both.cut(1 + rooms.nextInt(64)) > 0) {
+        both.flush((bytes, length) -> lastByte[0] = bytes[length - 1]);
+      }
+      assertThat(lastByte).containsExactly(1);
+    }
+  }
 }
