@@ -64,6 +64,7 @@ public final class QuietEnd {
     boolean hasCompared = cluster.compares();
     cluster.compare();
     heal();
+    long healedAt = cluster.kernel().now();
     pass(RECOVERY_MILLIS);
     if (hasCompared) {
       await(CONVERGENCE_MILLIS - RECOVERY_MILLIS, () -> isAtRest() && areEqual(keys) && areEqual(others));
@@ -71,6 +72,9 @@ public final class QuietEnd {
       checkConverged(keys);
       checkConverged(others);
       checkTrees();
+      // The next requests overwrite the deleted keys, so these can only be reaped now.
+      await(healedAt + CONVERGENCE_MILLIS + RECOVERY_MILLIS - cluster.kernel().now(),
+          () -> cluster.nodes().stream().allMatch(this::isClean));
     }
     cluster.becomeWell();
     for (var key : keys) {

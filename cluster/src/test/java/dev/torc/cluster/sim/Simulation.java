@@ -66,11 +66,6 @@ public final class Simulation {
     return run(cluster, List.of());
   }
 
-  /** A run with clients of strings only, on nodes that stay. */
-  static Result run(long seed, SimConfig config) {
-    return run(new SimCluster(new SimKernel(seed, false), config, Mutant.NONE), List.of());
-  }
-
   private static Result run(SimCluster cluster, List<JudgedWorkload> judged) {
     var plan = FaultPlan.of(cluster);
     if (cluster.moves() && cluster.kernel().seed() % USERS_EVERY == 0) {
