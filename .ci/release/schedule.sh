@@ -11,8 +11,8 @@
 # shellcheck shell=bash disable=SC2154
 
 readonly capacity=6
-# A sample that is so old at the deadline counts as hung.
-readonly max_sample_seconds=2400
+# A step that is so old counts as hung. One of the lowest priority gets twice as long.
+max_step_seconds=2400
 idle=$(readlink -f "$(dirname "${BASH_SOURCE[0]}")/../idle")
 
 # The running steps, by their slot. Slot 0 has the lowest priority.
@@ -109,6 +109,7 @@ print_repetition() {
 on_failure() {
   failed+=("${lines[$1]#* }")
   echo "${lines[$1]}" >>"$state/failed"
+  cp "$(log_of "${failed[-1]}")" "$(log_of "${failed[-1]} failed")"
   announce "$1" FAILED
   print_repetition "${failed[-1]}"
 }
@@ -116,6 +117,10 @@ on_failure() {
 collect_ended() {
   local slot line
   for slot in "${!pids[@]}"; do
+    if ((SECONDS - starts[slot] > (slot == 0 ? 2 : 1) * max_step_seconds)); then
+      kill -KILL -- "-${pids[slot]}" 2>/dev/null &&
+        echo "The step hangs, and is killed." >>"$(log_of "${lines[slot]#* }")"
+    fi
     [[ ! -e /proc/${pids[slot]} ]] || continue
     [[ $(tree_key) == "$key" ]] || { echo "$0: the tree has changed; restore it to continue" >&2; exit 1; }
     line=${lines[slot]}
@@ -142,11 +147,7 @@ draw_samples() {
 on_deadline() {
   local slot
   for slot in "${!pids[@]}"; do
-    if [[ -z ${unfinished[${lines[slot]}]:-} ]] && ((SECONDS - starts[slot] > max_sample_seconds)); then
-      on_failure "$slot"
-    else
-      announce "$slot" stopped
-    fi
+    announce "$slot" stopped
   done
   end_processes
 }
@@ -182,6 +183,9 @@ report() {
   for step in "${failed[@]}"; do
     echo "FAILED: $step"
     print_repetition "$step"
+  done
+  grep -xFf "$state/failed" "$state/passed" | while read -r _ step; do
+    echo "PASSED ONLY WHEN REPEATED: $step; see $(log_of "$step failed")"
   done
   for line in "${!unfinished[@]}"; do
     echo "DID NOT FIT: ${line#* }"

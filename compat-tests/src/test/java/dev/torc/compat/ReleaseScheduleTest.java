@@ -43,6 +43,7 @@ class ReleaseScheduleTest {
 
   @TempDir
   Path directory;
+  private int maxStepSeconds = AMPLE_SECONDS;
 
   @BeforeEach
   void createRepository() throws IOException {
@@ -58,6 +59,7 @@ class ReleaseScheduleTest {
     assertEnds(check(plan), 1, "repeat: .ci/long --step 'fail #a.* seed=7'");
     succeed("touch ../mended");
     assertEnds(check(plan), 0, "2 steps passed");
+    assertEnds(check(plan), 0, "PASSED ONLY WHEN REPEATED: fail #a.* seed=7");
     assertThat(started()).containsExactly("fail #a.* seed=7", "pass", "fail #a.* seed=7");
   }
 
@@ -109,6 +111,12 @@ class ReleaseScheduleTest {
     assertEnds(check("3 meet a\n3 meet b\n0 meet c\n4 exclusive a\n3 exclusive b"), 0, "5 steps passed");
   }
 
+  @Test
+  void aStepThatHangsFailsAndTheNextOneRuns() {
+    maxStepSeconds = 3;
+    assertEnds(check("6 hang\n6 pass"), 1, "1 steps passed, 1 failed, 0 did not fit");
+  }
+
   private Program check(String plan) {
     return check(plan, "", AMPLE_SECONDS);
   }
@@ -116,12 +124,12 @@ class ReleaseScheduleTest {
   private Program check(String plan, String sample, int limitSeconds) {
     return bash("""
         source '%s'
-        home=$PWD/../states runner=../stub plan='%s' sample='%s' limit_seconds=%d
+        home=$PWD/../states runner=../stub plan='%s' sample='%s' limit_seconds=%d max_step_seconds=%d
         samples() { [[ $1 == busy && -n $sample ]] && mkdir ../drawn 2>/dev/null && echo "$sample"; }
         open_state
         run_plan "$(remaining "$plan")" true
         report
-        """.formatted(SCHEDULE, plan, sample, limitSeconds));
+        """.formatted(SCHEDULE, plan, sample, limitSeconds, maxStepSeconds));
   }
 
   private Program bash(String script) {
