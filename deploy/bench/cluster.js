@@ -120,7 +120,7 @@ class Cluster {
 
   untilTopology(pattern) {
     return this.#until(`the topology matches ${pattern}`, async () => pattern.test(await this.ask(0, 'KV.TOPOLOGY')),
-      { ...LONG, everySeconds: Math.max(0.25, this.polling.everySeconds) });
+      { ...this.polling, everySeconds: Math.max(0.25, this.polling.everySeconds) });
   }
 
   untilMoved() {

@@ -92,6 +92,9 @@ class Application {
     this.#context.recorder.close();
     await within(CLOSE_SECONDS, this.#stop());
     await within(CLOSE_SECONDS, this.#all('close'));
+    if (this.#openSteps > 0) {
+      console.error(`${this.#openSteps} steps are still open, so keys under ${this.#context.prefix} may be left`);
+    }
   }
 }
 

@@ -67,6 +67,8 @@ async function measure(target, options, report) {
 async function run(given) {
   const options = resolveOptions(given);
   findClients();
+  // Before the first minute, the signal would end this process and leave its nodes.
+  process.on('SIGUSR2', () => {});
   const report = new Report(options);
   // The tables also appear after a signal, or after the crash of a node.
   process.on('exit', () => report.print());

@@ -4,6 +4,8 @@ const { isAcknowledged, settledAt, untilAcknowledged } = require('./clients');
 const { valueOf } = require('./values');
 
 const KEYS = 20;
+/** These keys are written once, and must outlast all events. */
+const OLD_KEYS = 200;
 /** A key begins as if null had been written to it. */
 const ABSENCE = { value: null, write: { outcome: 'acknowledged', endedAt: -Infinity } };
 
@@ -14,8 +16,14 @@ class Profiles {
   constructor(context) {
     Object.assign(this, context);
     // `versions` has the values that the key may hold now. Each of the open `reads` has those that it may return.
-    this.#profiles = Array.from({ length: KEYS },
+    this.#profiles = Array.from({ length: KEYS + OLD_KEYS },
       (_, index) => ({ key: `${this.prefix}profile:${index}`, versions: [ABSENCE], reads: new Set() }));
+  }
+
+  async prepare() {
+    for (let index = KEYS; index < KEYS + OLD_KEYS; index++) {
+      await this.#write(this.#profiles[index], valueOf(index));
+    }
   }
 
   async step(dueAt) {
