@@ -108,17 +108,18 @@ class UnfitNodeTest {
     schedule.pass(100);
     schedule.cluster.nodes().forEach(node -> node.disk().fillNearly());
     var push = "RPUSH list" + " item".repeat(20);
+    var prepared = prepared(0);
     var first = schedule.pipe(schedule.connect(0), push);
+    // A push would take no space if its own batch removed the items again.
+    schedule.passUntil(() -> !prepared.isEmpty());
     var freeing = schedule.pipe(schedule.connect(0), line);
+    schedule.pass(1);
     var pushes = List.of(first, schedule.pipe(schedule.connect(0), push));
 
     schedule.passUntil(() -> !freeing.isEmpty());
     assertThat(freeing.getFirst()).doesNotStartWith("-").isNotEqualTo(":0");
     schedule.passUntil(() -> pushes.stream().noneMatch(List::isEmpty));
-    // A push takes no space if its own batch removes the items again.
-    boolean removesItems = line.matches("(DEL|LTRIM) .*");
-    assertThat(pushes).allMatch(replies -> replies.getFirst().startsWith("-ERR disk")
-        || (removesItems && List.of(":23", ":43").contains(replies.getFirst())));
+    assertThat(pushes).allMatch(replies -> replies.getFirst().startsWith("-ERR disk"));
     assertThat(schedule.call(schedule.connect(0), "LPOS list item")).containsExactly("$-1");
   }
 
