@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -147,7 +148,9 @@ public final class ExpiryWatch implements BackgroundTask {
 
     private void begin(TaskContext context) {
       checks++;
-      context.ask(context.self(), new StoreStep.Fetch(key, 0), ANSWER_MILLIS, (answer, later) -> {
+      // An earlier sibling may still have its value.
+      var outline = new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT).outlining(Outlines.SMALL_BYTES);
+      context.ask(context.self(), outline, ANSWER_MILLIS, (answer, later) -> {
         if (answer.content() instanceof StoreAnswer.Held held && held.record().latestLive(
             later.now().wallMillis()).isEmpty()) {
           askNext(held.record().version(), later);

@@ -19,6 +19,9 @@ import dev.torc.cluster.upkeep.AnswerHandler;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -155,6 +158,17 @@ class ExpiryWatchTest {
     pass(1_000);
     assertThat(sent).containsExactly("expired session by 0");
     pass(60_000);
+    assertThat(sent).hasSize(1);
+  }
+
+  @Test
+  void anEarlierSiblingThatLivesLongerDoesNotSuppressTheEvent() {
+    var raced = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(77, 1), Content.of(Bytes.of("w"), DUE + 5_000));
+    nodes.forEach(node -> node.perform(new StoreStep.Merge(KEY, raced)));
+
+    pass(11_000);
+    assertThat(sent).containsExactly("expired session by 0");
+    pass(20_000);
     assertThat(sent).hasSize(1);
   }
 
