@@ -233,7 +233,7 @@ public final class BlockedClients {
 
     private void passOn(Set<Writer> some, List<Key> changed) {
       for (var writer : some) {
-        await(writer, changed, false);
+        await(writer, changed);
         writer.onAttempt();
       }
     }
@@ -308,15 +308,15 @@ public final class BlockedClients {
    */
   public boolean afterAttemptsOn(List<Key> keys, Action next) {
     var writer = new Writer(next);
-    await(writer, keys, true);
+    await(writer, keys);
     return writer.attempts > 0;
   }
 
-  /** @param withRemote false for an element that is passed on, because other nodes get no notice of that */
-  private void await(Writer writer, List<Key> keys, boolean withRemote) {
+  /** A command of another node may make no attempt, because an older one there takes the element. */
+  private void await(Writer writer, List<Key> keys) {
     for (var key : keys) {
       for (var place : woken.getOrDefault(key, Collections.emptySet())) {
-        if (!withRemote && place.command instanceof RemoteCommand) {
+        if (place.command instanceof RemoteCommand) {
           continue;
         }
         boolean isAdded = place.missed.contains(key)

@@ -157,4 +157,12 @@ class BlockedClientsTest {
     clients.onSecond(2_000);
     assertThat(called).containsExactly("1 tries [a]", "3 tries [a]");
   }
+
+  @Test
+  void aWriterDoesNotWaitForAClientOfAnotherNode() {
+    clients.onPrecedence(OTHER, new Precedence(1, 20, Bytes.EMPTY, List.of(A)), 0);
+    clients.onElement(A);
+
+    assertThat(clients.afterAttemptsOn(List.of(A), () -> {})).isFalse();
+  }
 }
