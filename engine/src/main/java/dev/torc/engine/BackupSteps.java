@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.files.DirectoryTree;
@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,9 +121,9 @@ public final class BackupSteps {
     return backups.resolve(directory);
   }
 
-  /** Whether the database has all that this node has acknowledged. */
-  public boolean isWhole() {
-    return IntStream.range(0, Slot.COUNT).noneMatch(slot -> database.book().wholeness(slot).hasForgotten());
+  /** The slots in which the database has all that this node has acknowledged. */
+  public SlotSet wholeSlots() {
+    return SlotSet.where(slot -> !database.book().wholeness(slot).hasForgotten());
   }
 
   /** @param isUnfinished whether the upload has ended between {@link #hold} and {@link #finish} */

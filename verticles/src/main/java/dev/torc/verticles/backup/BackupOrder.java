@@ -2,8 +2,10 @@ package dev.torc.verticles.backup;
 
 import dev.torc.cluster.restore.BackupRound;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.protocol.Bytes;
 import io.vertx.core.json.JsonObject;
+import java.util.BitSet;
 import java.util.Optional;
 
 /**
@@ -18,22 +20,27 @@ record BackupOrder(String id, String name, String target, String lease, BackupRo
    *
    * @param steps that it has completed
    * @param failure empty if there is none
-   * @param isWhole whether its copy has all that it has acknowledged
+   * @param whole the slots in which its copy has all that it has acknowledged. A node of format 5 only says whether
+   *   these are all
    */
-  record Progress(NodeId node, int steps, String failure, boolean isWhole, Optional<BackupManifest.Copy> copy) {
+  record Progress(NodeId node, int steps, String failure, SlotSet whole, Optional<BackupManifest.Copy> copy) {
     static Progress failed(NodeId node, String why) {
-      return new Progress(node, 0, why, false, Optional.empty());
+      return new Progress(node, 0, why, SlotSet.NONE, Optional.empty());
     }
 
     static Progress of(Bytes encoded) {
       var json = new JsonObject(encoded.text());
+      var slots = BitSet.valueOf(json.getBinary("slots", new byte[0]));
       return new Progress(new NodeId(json.getLong("node")), json.getInteger("steps"), json.getString("failure"),
-          json.getBoolean("whole"),
+          json.getBoolean("whole") ? SlotSet.ALL : SlotSet.where(slots::get),
           Optional.ofNullable(json.getJsonObject("copy")).map(BackupManifest.Copy::of));
     }
 
     Bytes encoded() {
-      return Bytes.of(JsonObject.of("node", node.value(), "steps", steps, "failure", failure, "whole", isWhole, "copy",
+      var slots = new BitSet();
+      whole.ranges().forEach(range -> slots.set(range.from(), range.to() + 1));
+      return Bytes.of(JsonObject.of("node", node.value(), "steps", steps, "failure", failure, "whole",
+          whole.equals(SlotSet.ALL), "slots", slots.toByteArray(), "copy",
           copy.map(BackupManifest.Copy::json).orElse(null)).encode());
     }
   }

@@ -6,6 +6,7 @@ import dev.torc.cluster.restore.BackupRound;
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.cluster.restore.FormerCluster;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.time.SystemClock;
@@ -110,9 +111,11 @@ final class BackupRun {
             Collectors.mapping(view::name, Collectors.joining(", "))));
     var lacks = byReason.entrySet().stream().map(it -> "no copy of " + it.getValue() + ": " + it.getKey()).toList();
     if (topologies.isEmpty() || new FormerCluster(List.copyOf(topologies), ReplicaCounts.of(view.policies()))
-        .slotsInDoubt((node, slot) -> reports.containsKey(node) && reports.get(node).isWhole()) > 0) {
+        .slotsInDoubt((node, slot) -> reports.containsKey(node) && reports.get(node).whole().contains(slot)) > 0) {
+      var behind = reports.values().stream().filter(it -> !it.whole().equals(SlotSet.ALL))
+          .map(it -> view.name(it.node())).sorted().collect(Collectors.joining(", "));
       throw new BackupException("there is no backup, because it needs half of the replicas of each key; "
-          + (lacks.isEmpty() ? "nodes are catching up" : String.join("; ", lacks)));
+          + (lacks.isEmpty() ? "nodes are catching up: " + behind : String.join("; ", lacks)));
     }
     var copies = reports.values().stream().map(it -> it.copy().orElseThrow())
         .sorted(Comparator.comparing(BackupManifest.Copy::name)).toList();

@@ -2,6 +2,7 @@ package dev.torc.verticles.backup;
 
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.restore.BackupRound.Step;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.BackupSteps;
 import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.config.BackupSettings;
@@ -36,7 +37,7 @@ final class CopyUpload implements Runnable {
     this.host = host;
     this.pieces = pieces;
     this.self = host.view().get().self();
-    this.progress = new Progress(self.id(), 0, "", false, Optional.empty());
+    this.progress = new Progress(self.id(), 0, "", SlotSet.NONE, Optional.empty());
   }
 
   /** A node that has missed a step is no part of the backup. */
@@ -77,17 +78,17 @@ final class CopyUpload implements Runnable {
     advanceTo(Step.HOLD);
     host.steps().hold();
     advanceTo(Step.TAKE);
-    boolean isWhole = host.steps().isWhole();
+    var whole = host.steps().wholeSlots();
     host.steps().take();
     advanceTo(Step.UPLOAD);
     var directory = host.steps().finish(BackupSteps.UPLOAD, first.name(), first.id(), host.policies());
     restedMillis = SystemClock.now().steadyMillis();
     var copy = pieces.upload(directory, self.id().toString(), self.name(), archive, this::rest);
-    return new Progress(self.id(), Step.END.ordinal(), "", isWhole, Optional.of(copy));
+    return new Progress(self.id(), Step.END.ordinal(), "", whole, Optional.of(copy));
   }
 
   private synchronized void advanceTo(Step next) {
-    progress = new Progress(self.id(), next.ordinal(), "", false, Optional.empty());
+    progress = new Progress(self.id(), next.ordinal(), "", SlotSet.NONE, Optional.empty());
     while (wanted != next) {
       pause(1_000);
     }
