@@ -80,23 +80,12 @@ final class LeafLook {
       return;
     }
     exchange.count((long) SPAN_BYTES * divided.spans().size());
-    var from = part.from();
-    var differsFrom = from;
-    for (var span : divided.spans()) {
-      if (span.sum() == TreeAnswer.Digest.sum(TreeAnswer.Digest.between(mine, from, span.to()))) {
-        listSpans(differsFrom, from, context);
-        differsFrom = span.to();
-      }
-      from = span.to();
+    var bounds = divided.differing(part.from(), mine).bounds();
+    for (int i = 0; i < bounds.size(); i += 2) {
+      var to = bounds.get(i + 1);
+      list(part.between(bounds.get(i), to), to, to, context);
     }
-    listSpans(differsFrom, from, context);
-    leave(from, part.to());
-  }
-
-  private void listSpans(ScanPoint from, ScanPoint to, TaskContext context) {
-    if (from.compareTo(to) < 0) {
-      list(part.between(from, to), to, to, context);
-    }
+    leave(divided.end(), part.to());
   }
 
   /**

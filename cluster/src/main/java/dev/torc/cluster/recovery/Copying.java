@@ -4,12 +4,15 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanRanges;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.version.RecordHash;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -39,6 +42,11 @@ final class Copying {
   private final List<NodeId> remaining;
   private final TreeSet<NodeId> failed = new TreeSet<>();
   private final TreeSet<NodeId> covered = new TreeSet<>();
+  /** Of the last comparison. */
+  private final List<Difference> differingTrees = new ArrayList<>();
+
+  /** @param leaves counted from the first one of the range */
+  private record Difference(NodeId source, TreeStep.Scope scope, BitSet leaves) {}
 
   Copying(RangeCatchUp catchUp, Trees trees) {
     this.catchUp = catchUp;
@@ -56,6 +64,7 @@ final class Copying {
 
   private void compare(TaskContext context) {
     remaining.removeIf(source -> !context.isLive(source));
+    differingTrees.clear();
     var counts = trees.inUse();
     var held = remaining.isEmpty() ? List.<SlotSums>of() : held(counts);
     if (held.isEmpty() || (covered.isEmpty() && held.stream().allMatch(SlotSums::areNone))) {
@@ -79,7 +88,11 @@ final class Copying {
     var step = new TreeStep.Compare(scope, SlotSet.NONE, held.shown());
     differing.forEach((source, leaves) -> {
       catchUp.onBytes((long) SHOWN_BYTES * step.nodes().size());
-      catchUp.ask(source, step, context, answer -> leaves.or(held.differing(answer.content())));
+      catchUp.ask(source, step, context, answer -> {
+        var ofTree = held.differing(answer.content());
+        leaves.or(ofTree);
+        differingTrees.add(new Difference(source, scope, ofTree));
+      });
     });
   }
 
@@ -105,9 +118,20 @@ final class Copying {
     }
     var parts = lacking.apply(next.get());
     stored.clear(parts);
-    var download = new Download(catchUp, next.get(), parts, stored);
+    var download = new Download(catchUp, next.get(), parts, stored, leaf -> comparable(next.get(), leaf));
     catchUp.run(download, context);
     catchUp.then(later -> onEnded(next.get(), download.state(), later));
+  }
+
+  /** Present if the leaf differs in one tree only, and this node holds records of it. */
+  private Optional<TreeStep.Scope> comparable(NodeId source, int leaf) {
+    int index = leaf - TreeNodes.leaf(catchUp.range().from(), 0);
+    var scopes = differingTrees.stream().filter(it -> it.source.equals(source) && index >= 0 && it.leaves.get(index))
+        .map(Difference::scope).toList();
+    return scopes.size() == 1 && areTreesValid()
+        && trees.hash(scopes.getFirst().replicas(), leaf, SlotSet.ALL) != RecordHash.NONE
+            ? Optional.of(scopes.getFirst())
+            : Optional.empty();
   }
 
   private void onEnded(NodeId source, Download.State state, TaskContext context) {

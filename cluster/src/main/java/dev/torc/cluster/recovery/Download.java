@@ -6,8 +6,10 @@ import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.ScanRanges;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.wire.record.RecordCodec;
@@ -18,6 +20,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /**
@@ -33,6 +38,7 @@ import java.util.function.Predicate;
 final class Download {
   private static final int MAX_PARTS = 32;
   private static final int PAGES_IN_PART = 4;
+  private static final int MILLIS_OF_COMPARED_PAGE = 4;
   /** A store writes so many records or bytes in about a millisecond. */
   private static final int FILL_RECORDS = 128;
   private static final int FILL_BYTES = 256 << 10;
@@ -56,6 +62,8 @@ final class Download {
   private final SlotSums stored;
   /** The store gets its keys in their order, as far as possible. */
   private final PriorityQueue<Pending> pending = new PriorityQueue<>(Comparator.comparing(it -> it.parts.first()));
+  private final IntFunction<Optional<TreeStep.Scope>> comparable;
+  private final Set<Integer> comparedLeaves = new TreeSet<>();
   private final long lostBefore;
   private int open;
   private State result = State.DONE;
@@ -65,8 +73,13 @@ final class Download {
   /** Since when the source has refused or lost each page. */
   private OptionalLong busySinceMillis = OptionalLong.empty();
 
-  /** @param stored gets each record that the store has taken */
-  Download(RangeCatchUp catchUp, NodeId source, ScanRanges parts, SlotSums stored) {
+  /**
+   * @param stored gets each record that the store has taken
+   * @param comparable the scope of a leaf of which this node may hold most records already
+   */
+  Download(RangeCatchUp catchUp, NodeId source, ScanRanges parts, SlotSums stored,
+      IntFunction<Optional<TreeStep.Scope>> comparable) {
+    this.comparable = comparable;
     this.catchUp = catchUp;
     this.source = source;
     this.stored = stored;
@@ -113,9 +126,40 @@ final class Download {
       pending.add(new Pending(rest.before(cut)));
       rest = rest.from(cut);
     }
-    if (!rest.isEmpty()) {
-      pending.add(new Pending(rest));
+    add(rest);
+  }
+
+  private void add(ScanRanges parts) {
+    if (!parts.isEmpty()) {
+      pending.add(new Pending(parts));
     }
+  }
+
+  /** If one leaf has filled the page, a {@link LeafDifference} takes over its rest. Returns the other parts. */
+  private ScanRanges withoutLargeLeaf(ScanRanges rest, SlotAnswer.Records page, TaskContext context) {
+    if (rest.isEmpty() || page.records().isEmpty()) {
+      return rest;
+    }
+    int leaf = TreeNodes.leaf(page.records().getFirst().key());
+    var inLeaf = rest.before(TreeNodes.to(leaf));
+    var scope = inLeaf.bounds().size() == 2 ? comparable.apply(leaf) : Optional.<TreeStep.Scope>empty();
+    if (scope.isEmpty() || !comparedLeaves.add(leaf)) {
+      return rest;
+    }
+    // Each comparison has one page on its way. So distance divides a collection among several.
+    int parts = Math.clamp(context.farthestMillis(List.of(source)) / MILLIS_OF_COMPARED_PAGE, 1, MAX_PARTS);
+    long first = inLeaf.first().number();
+    long width = (Math.min(first | Key.LAST_PLACE, inLeaf.end().number()) - first) / parts;
+    for (int i = width == 0 ? parts - 1 : 0; i < parts; i++) {
+      var to = i == parts - 1 ? inLeaf.end() : ScanPoint.ofNumber(first + (i + 1) * width);
+      var part = new TreeStep.Digests(scope.get(), leaf, ScanPoint.ofNumber(first + i * width), to);
+      open++;
+      new LeafDifference(catchUp, source, part, this::add, last -> {
+        add(last);
+        open--;
+      }).compare(context);
+    }
+    return rest.from(inLeaf.end());
   }
 
   /** One page, from its request until it is stored. */
@@ -186,7 +230,8 @@ final class Download {
       if (covered.isEmpty()) {
         return false;
       }
-      addInParts(parts.from(page.next()), page.next().number() - parts.first().number());
+      addInParts(withoutLargeLeaf(parts.from(page.next()), page, context),
+          page.next().number() - parts.first().number());
       parts = covered;
       return true;
     }

@@ -2,8 +2,10 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanRanges;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.RecordHash;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The answers to a {@link TreeStep}. */
@@ -54,6 +56,28 @@ public sealed interface TreeAnswer extends StoreAnswer {
         from = span.to;
       }
       return !spans.isEmpty() && from.compareTo(part.to()) <= 0;
+    }
+
+    /** The first place behind the spans. */
+    public ScanPoint end() {
+      return spans.getLast().to;
+    }
+
+    /** The spans whose sums differ from those of the own keys. The first span begins at this point. */
+    public ScanRanges differing(ScanPoint first, List<Digest> own) {
+      var bounds = new ArrayList<ScanPoint>();
+      var from = first;
+      for (var span : spans) {
+        boolean differs = span.sum != Digest.sum(Digest.between(own, from, span.to));
+        if (differs != (bounds.size() % 2 == 1)) {
+          bounds.add(from);
+        }
+        from = span.to;
+      }
+      if (bounds.size() % 2 == 1) {
+        bounds.add(from);
+      }
+      return new ScanRanges(bounds);
     }
   }
 

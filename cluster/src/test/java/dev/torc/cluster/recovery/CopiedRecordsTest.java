@@ -66,6 +66,22 @@ class CopiedRecordsTest extends CopyRig {
         .isLessThan(10);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void aDifferingElementDoesNotSendItsWholeCollection(int distanceMillis) {
+    roundTripMillis = distanceMillis;
+    load(1, ReplicaCounts.UNIFORM);
+    expected.forEach((key, record) -> own().perform(List.of(new StoreStep.Merge(key, record)), context.now()));
+    for (int i = 0; i < 5_000; i++) {
+      write(new Key(Bytes.of("element" + i), 1, 3_000L * i, 0), i == 2_500 || i == 4_999 ? SOURCES : stores.keySet());
+    }
+    own().trees().setRead(true);
+
+    finish();
+
+    assertThat(sent).isLessThan(200);
+  }
+
   @Test
   void keysWithDifferentNumbersOfReplicasTravelOnceToo() {
     load(1, twoCounts(5));
