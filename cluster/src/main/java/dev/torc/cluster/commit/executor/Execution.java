@@ -245,12 +245,15 @@ final class Execution extends CompositeCoordination {
 
   /**
    * It waits for a long request, or for a lane. It keeps two thirds of its time for itself, however long that takes.
+   *
+   * @param isLong whether the wait is known to be long. Until its client's node knows that, it keeps others from
+   *   admission
    */
-  void onLongWait(EventContext context) {
+  void onLongWait(boolean isLong, EventContext context) {
     readyMillis = context.now().wallMillis();
     hasMetLongWork = true;
     boolean needsTime = isOnTrial()
-        ? ageMillis(context) > SHORT_WAIT_MILLIS
+        ? isLong || ageMillis(context) > SHORT_WAIT_MILLIS
         : request.extension() == Request.Extension.FURTHER && !mayBeApplied
             && ageMillis(context) > request.leftMillis() / 3;
     if (needsTime && stage != Stage.IN_BATCH) {

@@ -249,7 +249,8 @@ public final class Executor {
   public void onTick(EventContext context) {
     longRequests.onTick(context);
     if (longRequests.holdsKeys()) {
-      waiting.stream().filter(it -> longRequests.keepsFrom(it, it.keys)).toList().forEach(it -> it.onLongWait(context));
+      waiting.stream().filter(it -> longRequests.keepsFrom(it, it.keys)).toList()
+          .forEach(it -> it.onLongWait(longRequests.holdsForLong(it.keys), context));
     }
     if (context.values().hasWaiters()) {
       // The holder of a key may wait for this memory.

@@ -30,7 +30,10 @@ import java.util.stream.Stream;
  * must remove what has expired.
  */
 final class LongRequests {
-  private static final int MAX_CLAIMED_KEYS = 128;
+  /** Most first attempts succeed, so their claims are short. */
+  private static final int FIRST_CLAIMED_KEYS = 128;
+  /** Each renewal of a claim sends the names of its keys. */
+  private static final long MAX_CLAIMED_BYTES = 512 << 10;
   /** A request holds so many of the keys that it declares. */
   private static final int MAX_HELD_KEYS = 10_000;
   private static final int SCRIPT_LANES = 2;
@@ -78,6 +81,19 @@ final class LongRequests {
       return setbacks() - (execution.mayWrite() ? 0 : 1);
     }
 
+    private List<Key> claimedKeys() {
+      var claimed = new ArrayList<Key>();
+      long bytes = 0;
+      for (var key : keys) {
+        bytes += key.bytes().size();
+        if (claimed.size() >= FIRST_CLAIMED_KEYS && (setbacks() == 0 || bytes > MAX_CLAIMED_BYTES)) {
+          break;
+        }
+        claimed.add(key);
+      }
+      return claimed;
+    }
+
     private boolean conflictsWith(Aside other) {
       return (execution.mayWrite() || other.execution.mayWrite()) && !Collections.disjoint(keys, other.keys);
     }
@@ -102,12 +118,17 @@ final class LongRequests {
         && inLanes.stream().anyMatch(aside -> keys.stream().anyMatch(aside.keys::contains));
   }
 
+  /** Whether a request that is beyond its trial holds one of the keys. */
+  boolean holdsForLong(List<Key> keys) {
+    return inLanes.stream().anyMatch(it -> !it.execution.isOnTrial() && keys.stream().anyMatch(it.keys::contains));
+  }
+
   /** The request runs aside, for the first time or again. {@link #next} must come before the next short round. */
   void add(Execution execution) {
     var aside = all.computeIfAbsent(execution, Aside::new);
     inLanes.remove(aside);
     aside.kind = kindOf(execution);
-    int maxKeys = Math.clamp((long) execution.contested.size() + execution.request.keys().size(), MAX_CLAIMED_KEYS,
+    int maxKeys = Math.clamp((long) execution.contested.size() + execution.request.keys().size(), FIRST_CLAIMED_KEYS,
         MAX_HELD_KEYS);
     aside.keys = aside.setbacksWithKeys() < 0
         ? Collections.emptySet()
@@ -160,7 +181,7 @@ final class LongRequests {
       hasNews = true;
       // A request in a lane waits only for batches, so it ends with its time if they hang.
       queue.stream().filter(aside -> aside.execution.isOnTrial() || !inLanes.contains(aside)).toList()
-          .forEach(aside -> aside.execution.onLongWait(context));
+          .forEach(aside -> aside.execution.onLongWait(false, context));
     }
   }
 
@@ -228,7 +249,7 @@ final class LongRequests {
         : request.id();
     aside.setbacksAtClaim = aside.setbacks();
     aside.claim = new KeyClaim(id, aside.kind == Kind.PUBLICATION ? 0 : request.sinceMillis(), executor.name(),
-        aside.keys.stream().limit(MAX_CLAIMED_KEYS).toList(), execution.leftMillis(context), executor,
+        aside.claimedKeys(), execution.leftMillis(context), executor,
         (state, later) -> onClaim(aside, state, later));
     context.open(aside.claim);
   }

@@ -138,7 +138,7 @@ final class Retries {
         execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
       }
       execution.pause(random.nextLong(), context);
-      execution.onLongWait(context);
+      execution.onLongWait(true, context);
       return true;
     }
     int anchor = execution.request.anchor();

@@ -19,6 +19,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -90,7 +91,10 @@ final class Voting {
         conflicts.add(new Conflict(key, Conflict.Kind.BUSY, key.slot()));
       }
     }
-    return conflicts.isEmpty() ? CONFIRMED : new BatchAnswer.Conflicting(conflicts);
+    return conflicts.isEmpty()
+        ? CONFIRMED
+        : new BatchAnswer.Conflicting(conflicts.stream()
+            .sorted(Comparator.comparing(it -> it.kind() != Conflict.Kind.LONG)).limit(MOST_CONFLICTS).toList());
   }
 
   void vote(BatchStep.Prepare prepare, int pieces, Consumer<StoreAnswer> reply, Moment now) {

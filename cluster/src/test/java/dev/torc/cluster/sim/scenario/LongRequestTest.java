@@ -21,6 +21,7 @@ import dev.torc.commands.program.ProgramRequest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -136,6 +137,38 @@ class LongRequestTest {
     assertThat(renewed.stream().map(Request.Execute::id)).hasSizeGreaterThan(1).doesNotHaveDuplicates();
     assertThat(sends.stream().mapToLong(Request.Execute::deadlineMillis).max().orElseThrow())
         .isGreaterThan(sends.getFirst().sinceMillis() + test.config().maxTimeoutMillis() * 5 / 4);
+  }
+
+  /** Its node then admits other requests in its place. */
+  @Test
+  void aWriterBehindLongWorkAsksForMoreTimeAtOnce() {
+    begin(3);
+    test.cluster.delayRoundsAside(test.config().maxTimeoutMillis() / 2);
+    test.send(nodes[0], "APPEND a long");
+    test.pass(TIMEOUT_MILLIS);
+    var sends = watchSends();
+
+    Arrays.stream(nodes).forEach(node -> test.send(node, "APPEND a v"));
+    test.pass(100);
+
+    assertThat(sends).filteredOn(it -> it.extension() == Request.Extension.FURTHER).hasSize(2);
+  }
+
+  @Test
+  void aTransactionThatAWriteHasOvertakenClaimsAllItsKeys() {
+    begin(3);
+    test.cluster.delayRoundsAside(300);
+    var claims = test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.LongClaim it
+        && it.claim().keys().size() == 500);
+    var steps = IntStream.range(0, 500).mapToObj(i -> SimPrograms.step("APPEND {a}" + i + " long")).toList();
+    var sent = test.send(nodes[0],
+        SimPrograms.request(0, List.of(Program.of(0, new Program.Transaction(List.of(), steps)))));
+
+    test.pass(100);
+    test.pipe(test.connect(nodes[1]), "SET {a}499 v");
+
+    assertThat(answer(sent)).startsWith("*500 ").endsWith(":5");
+    assertThat(claims).isNotEmpty();
   }
 
   @Test
