@@ -46,6 +46,8 @@
     <tests.full>false</tests.full>
     <!-- Most test processes run too briefly for Java's second compiler to help. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+    <!-- A young generation that grows costs a page fault for each new page. Only Linux knows the last option. -->
+    <tests.heap>-XX:+UseParallelGC -Xmn256m -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off -XX:+UseTransparentHugePages</tests.heap>
 
     <!-- Whether .ci/beside checks the format and runs the tests of the core. With -pl, each module does that itself. -->
     <beside.active>${session.request.selectedProjects.empty}</beside.active>
@@ -310,6 +312,9 @@
               <!-- Java's second compiler would double the time of javac. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseParallelGC</arg>
+              <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+              <arg>-J-Xlog:pagesize=off</arg>
+              <arg>-J-XX:+UseTransparentHugePages</arg>
             </compilerArgs>
           </configuration>
           <executions>
@@ -330,7 +335,7 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:+UseParallelGC ${tests.compiler}</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading ${tests.heap} ${tests.compiler}</argLine>
             <additionalClasspathElements>
               <element>${maven.multiModuleProjectDirectory}/.ci/times</element>
             </additionalClasspathElements>

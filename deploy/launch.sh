@@ -100,11 +100,17 @@ lacks_archive() {
   [[ ! -f $archive || $jar -nt $archive ]]
 }
 
+# The archive gets no machine code. Java before 25.0.5 would run that on any processor, also on one that lacks its
+# instructions (JDK-8388703).
 rehearse() {
-  local sizes new=$archive.$$ output=-XX:ArchiveClassesAtExit
-  [[ $archive != *.aot ]] || output=-XX:AOTCacheOutput
+  local sizes new=$archive.$$ words=(rehearse)
+  local output=("-XX:ArchiveClassesAtExit=$new" -XX:TieredStopAtLevel=1)
+  if [[ $archive == *.aot ]]; then
+    output=("-XX:AOTCacheOutput=$new" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)
+    words+=(--profiles)
+  fi
   size_java 1024
-  "$java" "${sizes[@]}" "@$options" -Xlog:disable "$output=$new" -jar "$jar" rehearse >/dev/null 2>&1 || : >"$new"
+  "$java" "${sizes[@]}" "@$options" -Xlog:disable "${output[@]}" -jar "$jar" "${words[@]}" >/dev/null 2>&1 || : >"$new"
   mv -f "$new" "$archive"
 }
 

@@ -10,6 +10,11 @@
   <packaging>pom</packaging>
   <name>Torc: beside-cluster</name>
 
+  <properties>
+    <!-- These tests do not depend on real time. At a lower priority, they use the time for which other tests wait. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1 -XX:ThreadPriorityPolicy=1 -XX:JavaPriority5_To_OSPriority=12 -XX:-PrintWarnings</tests.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.torc</groupId>

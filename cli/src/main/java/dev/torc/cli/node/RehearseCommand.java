@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
 /**
  * Runs a cluster of two nodes in this process for a short time and sends it typical commands. The nodes use free ports
@@ -36,13 +37,15 @@ import picocli.CommandLine.Command;
     description = "Runs two nodes for a moment, for the archive of classes that deploy/torc makes.")
 public final class RehearseCommand implements Callable<Integer> {
   private static final Duration LIMIT = Duration.ofSeconds(30);
-  private static final int KEEPS_PROFILES = 25;
   private static final int CONNECTIONS = 400;
   private static final List<String> QUESTIONS = List.of("HELLO 3", "SET a 1", "GET a", "INCR a", "SET b 2 NX PX 60000",
       "MSET x 1 y 2", "MGET a b x y", "KV.SET c 1 CONTEXT \"\"", "KV.GET c", "DEL a b c x y", "CLUSTER SLOTS",
       "CLUSTER NODES", "COMMAND COUNT", "INFO", "PING");
 
   private final NodeStarter starter;
+
+  @Option(names = "--profiles", description = "Sends so many requests that their code is compiled.")
+  private boolean withProfiles;
 
   public RehearseCommand(NodeStarter starter) {
     this.starter = starter;
@@ -64,7 +67,7 @@ public final class RehearseCommand implements Callable<Integer> {
       }
       ask(ports[0], String.join("\r\n", QUESTIONS) + "\r\nQUIT\r\n");
       ask(ports[2], "GET /metrics HTTP/1.0\r\n\r\n");
-      for (int i = 0; Runtime.version().feature() >= KEEPS_PROFILES && i < CONNECTIONS; i++) {
+      for (int i = 0; withProfiles && i < CONNECTIONS; i++) {
         ask(ports[i % 2 * 3], RehearsedRequests.of(i));
       }
       return 0;

@@ -97,10 +97,13 @@ public final class Torc {
 
   /**
    * The environment of the script: the jar of this build, and the Java of this process. Most nodes run only for
-   * seconds, too short for Java's second compiler to help.
+   * seconds, too short for Java's second compiler to help. The few nodes of {@code mvn verify} get a plain archive of
+   * classes, because one with profiles takes longer to make than it saves them.
    */
   public static Map<String, String> environment() {
-    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + cores(), "TORC_MEMORY", "2GiB",
+    var archive = System.getProperty("tests.excluded", "").contains("system") ? " -Xshare:auto" : "";
+    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + archive + cores(),
+        "TORC_MEMORY", "2GiB",
         "TORC_JAVA",
         Path.of(System.getProperty("java.home"), "bin", "java").toString());
   }
