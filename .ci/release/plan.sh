@@ -55,7 +55,7 @@ new_seed() {
 idle_samples() {
   local file
   echo "0 cluster/SimulationTest sim.from=$(new_seed) sim.seeds=100"
-  for file in $(sources_with '\bSeeds\.of\(' | grep 'Test\.java$' | shuf); do
+  for file in $(sources_with '\bSeeds\.of\(|\bCollectionSimulationTest\.check\(' | grep 'Test\.java$' | shuf); do
     step_of "$file" "sim.from=$(new_seed)"
   done
   # The full size of DetectionScaleTest is a part of its own.
@@ -73,6 +73,7 @@ busy_samples() {
 6 compat-tests/LargeDataUpkeepTest memory.seed=$seed memory.shape=$(one_of slot-string one-{stream,zset} few-list)
 6 compat-tests/ExtremeCommandsTest extreme.first=$seed
 6 engine/DiskFaultTest disk.seed=$seed
+2 engine/AgeTest age.seed=$seed
 2 compat-tests/RedisSuiteTest #theSlowTestsOfRedisPass redis.seed=$seed
 2 compat-tests/WaysInAndOutTest #eachWay.* ways.seed=$seed tests.full=true
 2 compat-tests/TransferTest #randomWrites.* transfer.from=$seed
@@ -80,6 +81,7 @@ END
   fuzz_targets | sed "s/.*/4 fuzz & 30 $seed/"
 }
 
+# The time rarely allows a whole round, so the order is random.
 samples() {
-  "$1_samples"
+  "$1_samples" | shuf
 }

@@ -240,6 +240,13 @@ record Architecture(String root) {
             && (owner.contains("Iterator") || name.matches("newIterators?|getIterator|multiGet.*|key(May)?Exists?"))));
   }
 
+  /** The actors are read once, when the database is opened. */
+  ArchRule aShardBoundsEachPass() {
+    return noClasses().that().resideInAnyPackage(root + ".engine.scan", root + ".engine.store").and()
+        .doNotHaveSimpleName("Actors").should()
+        .callMethod("dev.torc.engine.table.Tables", "iterate", "dev.torc.engine.table.Table");
+  }
+
   ArchRule onlyTheSystemClockReadsTime() {
     return noClasses().that().doNotHaveFullyQualifiedName(root + ".verticles.time.SystemClock")
         .should().accessTargetWhere(target("a clock", (owner, name) -> switch (owner) {

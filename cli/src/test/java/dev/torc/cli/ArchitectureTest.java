@@ -75,6 +75,7 @@ class ArchitectureTest {
         law("only the verticles and the command line know Vert.x", Architecture::onlyTheVerticlesKnowVertx,
             "KnowsVertx"),
         law("only the engine knows RocksDB", Architecture::onlyTheEngineKnowsRocks, "KnowsRocks"),
+        law("a shard bounds each pass", Architecture::aShardBoundsEachPass, "PassesAWholeTable"),
         law("no read takes an error for absence", Architecture::noReadTakesAnErrorForAbsence, "IteratesByItself",
             "ReadsSeveralKeys"),
         law("only SystemClock reads time", Architecture::onlyTheSystemClockReadsTime, "ReadsTheClock",

@@ -62,4 +62,14 @@ public final class ExpiredKeys implements ExpiryListener {
   public Optional<Expired> nextOverdue() {
     return Optional.ofNullable(overdue.poll());
   }
+
+  /** When the key expired that {@link #next} would return; {@link Long#MAX_VALUE} if there is none. */
+  public long nextMillis() {
+    return waiting.peek() instanceof Expired first ? first.atMillis() : Long.MAX_VALUE;
+  }
+
+  /** The same for {@link #nextOverdue}. */
+  public long nextOverdueMillis() {
+    return overdue.peek() instanceof Expired first ? first.atMillis() : Long.MAX_VALUE;
+  }
 }

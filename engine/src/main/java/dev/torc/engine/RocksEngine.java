@@ -28,6 +28,7 @@ import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DisksFile;
 import dev.torc.engine.files.LeftFiles;
 import dev.torc.engine.files.NodeIdentity;
+import dev.torc.engine.scan.OldestTombstone;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.slot.Expiries;
 import dev.torc.engine.slot.SlotCounts;
@@ -60,6 +61,7 @@ public final class RocksEngine implements AutoCloseable {
   private final LateAnswers late;
   private final DiskReaders readers;
   private final ExpiredKeys expired = new ExpiredKeys();
+  private final OldestTombstone tombstones = new OldestTombstone();
   private final List<StorageShard> shards;
   private final LedgerWorker ledger;
   private final DiskWorker disks;
@@ -347,6 +349,20 @@ public final class RocksEngine implements AutoCloseable {
     return EngineFigures.of(database, meters, shards.stream().mapToInt(StorageShard::queuedSteps).sum());
   }
 
+  /** Above this size, a replica only notes the writes that another one misses. */
+  public void limitHints(long maxBytes) {
+    database.limitHints(maxBytes);
+  }
+
+  /** The wall time of the oldest expiry or visit that waits for a sweep; {@link Long#MAX_VALUE} if none is known. */
+  public long firstSweptMillis() {
+    return shards.stream().mapToLong(StorageShard::firstSweptMillis).min().orElseThrow();
+  }
+
+  public OldestTombstone tombstones() {
+    return tombstones;
+  }
+
   /** For a copy of the database while it is in use. */
   public BackupSteps backup() {
     return new BackupSteps(database, ledger);
@@ -426,6 +442,7 @@ public final class RocksEngine implements AutoCloseable {
   /** The work of the upkeep thread. */
   synchronized void onSecond() {
     database.onSecond();
+    tombstones.onSecond(database);
     shards.forEach(StorageShard::readAgain);
   }
 

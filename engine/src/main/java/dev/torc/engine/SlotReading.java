@@ -7,20 +7,21 @@ import dev.torc.engine.store.RocksReplicaStore;
  * The reading of all records of a shard ({@code SlotRebuild}). It is due after an unclean stop, and as a regular check.
  */
 final class SlotReading {
-  /** After a clean stop, the slots have no filters of their records before the first check. */
-  static final long EARLY_CHECK_MILLIS = 600_000;
+  /** How often filters of records are renewed. After a clean stop, the slots have none until then. */
+  static final long FILTERS_MILLIS = 600_000;
 
   private final RocksReplicaStore store;
   private final long everyMillis;
   private volatile boolean wanted = true;
+  private boolean isReading;
   private long checkAtMillis;
-  private long earlyCheckAtMillis;
+  private long filtersAtMillis;
 
   SlotReading(RocksReplicaStore store, Moment now, long everyMillis) {
     this.store = store;
     this.everyMillis = everyMillis;
     this.checkAtMillis = now.steadyMillis() + everyMillis;
-    this.earlyCheckAtMillis = now.steadyMillis() + EARLY_CHECK_MILLIS;
+    this.filtersAtMillis = now.steadyMillis() + FILTERS_MILLIS;
   }
 
   /**
@@ -31,21 +32,22 @@ final class SlotReading {
   }
 
   boolean isDue(Moment now) {
-    return wanted || now.steadyMillis() >= Math.min(checkAtMillis, earlyCheckAtMillis);
+    return wanted || now.steadyMillis() >= Math.min(checkAtMillis, filtersAtMillis);
   }
 
   /** Returns how many records it has read; 0 if these were the last ones. */
   int perform(int records, Moment at) {
     long now = at.steadyMillis();
-    if (now >= earlyCheckAtMillis) {
-      earlyCheckAtMillis = Long.MAX_VALUE;
-      checkAtMillis = store.wantsFilters() ? now : checkAtMillis;
-    }
-    if (now >= checkAtMillis) {
+    if (now >= checkAtMillis && !isReading) {
       checkAtMillis = now + everyMillis;
       store.beginCheck();
     }
-    wanted = store.readOn(records);
+    if (now >= filtersAtMillis) {
+      filtersAtMillis = now + FILTERS_MILLIS;
+      store.renewFilters();
+    }
+    isReading = store.readOn(records);
+    wanted = isReading;
     return wanted ? records : 0;
   }
 }

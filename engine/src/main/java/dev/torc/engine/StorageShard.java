@@ -321,6 +321,10 @@ public final class StorageShard {
     store.undeliveredBytes().addAndGet(bytes);
   }
 
+  long firstSweptMillis() {
+    return store.firstSweptMillis();
+  }
+
   /** The number of steps that wait or are being performed. */
   public int queuedSteps() {
     return queuedSteps.get();

@@ -23,6 +23,7 @@ import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.RocksReplicaStore;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.JournalWriter;
 import dev.torc.engine.table.Table;
@@ -161,7 +162,7 @@ class JournalTest {
       var store = overwrite(database);
       var key = Key.of(Bytes.of("k1"));
       var neighbours = IntStream.range(0, 20).mapToObj(i -> Scratch.put("{k1}" + i, "v".repeat(300))).toList();
-      try (var cursor = database.enter().keys(Table.RECORDS)) {
+      try (var cursor = database.enter().keys(Table.RECORDS, ScanPoint.END, new Budget(Long.MAX_VALUE))) {
         store.perform(neighbours, NOW);
         store.perform(neighbours, NOW);
         assertThat(inTable(database, "k1")).isEqualTo("second");

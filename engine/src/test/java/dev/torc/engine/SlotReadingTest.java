@@ -4,6 +4,8 @@ import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.database.Database;
@@ -50,12 +52,32 @@ class SlotReadingTest {
       var store = Scratch.store(database, 2);
       var reading = new SlotReading(store, now, EVERY_MILLIS);
 
-      readFor(reading, SlotReading.EARLY_CHECK_MILLIS);
-      assertThat(store.wantsFilters()).isTrue();
+      readFor(reading, SlotReading.FILTERS_MILLIS);
+      assertThat(store.isCached(KEY)).isFalse();
       readFor(reading, 10_000);
 
-      assertThat(store.wantsFilters()).isFalse();
+      assertThat(store.isCached(KEY)).isTrue();
       assertThat(Scratch.read(store, "k")).isEqualTo("v");
+    }
+  }
+
+  @Test
+  void aFilterThatDeletedRecordsHaveFilledExcludesAbsentKeysAgain() {
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 1);
+      var reading = new SlotReading(store, now, EVERY_MILLIS);
+      var record = Scratch.foreign("v", 1);
+      for (int i = 0; i < 1_000; i++) {
+        var key = Key.of(Bytes.of("{k7}" + i));
+        Scratch.one(store, new StoreStep.Merge(key, record));
+        Scratch.one(store, new ReapStep.Release(key, record));
+      }
+      readFor(reading, SlotReading.FILTERS_MILLIS);
+      assertThat(store.isCached(KEY)).isFalse();
+
+      readFor(reading, 10_000);
+
+      assertThat(store.isCached(KEY)).isTrue();
     }
   }
 

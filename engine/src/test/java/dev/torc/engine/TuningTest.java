@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.config.OpenFiles;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.store.RocksReplicaStore;
+import dev.torc.engine.table.Tables;
 import dev.torc.engine.table.Tuning;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
@@ -17,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
@@ -39,6 +42,27 @@ class TuningTest {
     NativeLibrary.load(directory);
     try (var tuning = new Tuning(Scratch.config(directory))) {
       assertThat(tuning.options().maxOpenFiles()).isEqualTo(OpenFiles.ofThisProcess().tables());
+    }
+  }
+
+  /** Each flush adds its least and its greatest key to the manifest. */
+  @Test
+  void theManifestDoesNotGrowWithTheFlushes() throws Exception {
+    var key = "k".repeat(60_000);
+    try (var database = Scratch.database(directory, Scratch.BOOT); var options = new CompactRangeOptions()) {
+      var store = Scratch.store(database, 1);
+      for (int flush = 0; flush < 40; flush++) {
+        Scratch.write(store, key, "v" + flush);
+        database.write(Tables::flush);
+        database.write(tables -> tables.compact(ScanPoint.START, ScanPoint.END, options));
+        database.onSecond();
+      }
+      database.write(tables -> assertThat(tables.manifest().bytes()).isLessThan(5 << 20));
+    }
+
+    try (var killed = Scratch.database(directory, Scratch.BOOT)) {
+      assertThat(killed.book().isCatchingUp()).isFalse();
+      assertThat(Scratch.read(Scratch.store(killed, 2), key)).isEqualTo("v39");
     }
   }
 

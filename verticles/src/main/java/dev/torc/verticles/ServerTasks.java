@@ -73,7 +73,10 @@ final class ServerTasks implements TaskHost {
   /** @param outlived starts the node again, because its directory is not the latest; gets the node's generation */
   static List<BackgroundTask> of(NodeState node, NodeInterpreter interpreter, LongConsumer outlived) {
     node.engine().expired().want(node.notifications()::wantsExpired);
-    return NodeTasks.of(config(node), new ServerTasks(node, interpreter, outlived));
+    var config = config(node);
+    node.engine().limitHints(config.hints().maxBytes());
+    node.engine().tombstones().allowGrace(config.reaping().graceMillis());
+    return NodeTasks.of(config, new ServerTasks(node, interpreter, outlived));
   }
 
   private static TaskConfig config(NodeState node) {

@@ -26,7 +26,9 @@ final class Bounds {
   /** How many times a hint is looked at during the maximum age. A look is due at least once a minute. */
   private static final int LOOKS_AT_AGE = 8;
   private static final long LOOK_EVERY_MILLIS = 60_000;
-  private static final int MAX_BATCH = 64;
+  private static final int MAX_BATCH = 1_024;
+  /** A larger batch may have failed by its size alone, so none of its hints is given up. */
+  private static final int SMALL_BATCH = 64;
   /** A store refuses background writes during each short stall. So a refused batch waits for so many tallies. */
   private static final int MAX_REFUSALS = 2;
 
@@ -42,6 +44,8 @@ final class Bounds {
   /** How many of the hints in the current batch, from the first on, are above the limit of bytes. */
   private int tooMany;
   private int refusals;
+  /** The drops of the current batch that are not answered. */
+  private int dropping;
 
   Bounds(HintLimits limits, Replicas replicas) {
     this.limits = limits;
@@ -75,7 +79,6 @@ final class Bounds {
     }
     var leaving = new ArrayList<Transfer.Item>();
     tooMany = 0;
-    long next = 0;
     for (var pending : listed.hints()) {
       var hint = pending.hint();
       if (excessBytes > 0) {
@@ -85,9 +88,8 @@ final class Bounds {
       } else if (hint.lastMillis() < oldest(context)) {
         leaving.add(item(pending, context));
       }
-      next = hint.sinceMillis();
     }
-    goOn(next, listed.isLast(), context);
+    goOn(listed.reached().map(HintAnswer.Reached::sinceMillis).orElse(0L), listed.isLast(), context);
     new Transfer(leaving, limits, 0, this::onTransferred).begin(context);
   }
 
@@ -107,23 +109,37 @@ final class Bounds {
 
   private void onTransferred(List<Transfer.Item> items, TaskContext context) {
     long now = context.now().steadyMillis();
-    isBusy = false;
     var left = items.stream().filter(item -> item.confirmed.isEmpty()).toList();
     // A smaller batch would not be faster beside a slow disk or a silent replica.
-    window.onAnswered(window.size(), left.isEmpty() ? 0 : now - startedAt, MAX_BATCH);
+    boolean isLarge = items.size() > SMALL_BATCH;
+    boolean isUnconfirmed = left.stream().anyMatch(item -> !item.receivers.isEmpty());
+    window.onAnswered(window.size(), left.isEmpty() && !isLarge ? 0 : now - startedAt,
+        isUnconfirmed ? SMALL_BATCH : MAX_BATCH);
     refusals = left.stream().anyMatch(item -> item.wasRefused) ? refusals + 1 : 0;
-    if (refusals > 0 && refusals <= MAX_REFUSALS) {
+    if ((isLarge && isUnconfirmed) || (refusals > 0 && refusals <= MAX_REFUSALS)) {
       tooMany = 0;
       isDue = false;
     }
+    dropping = 1;
     for (int i = 0; i < items.size(); i++) {
       if (i < tooMany || !items.get(i).confirmed.isEmpty()) {
         letGo(items.get(i), context);
       }
     }
+    onDropped(true, context);
   }
 
-  private static void letGo(Transfer.Item item, TaskContext context) {
+  /** The next batch follows at once, so that hints leave faster than writes add them. */
+  private void onDropped(boolean isAnswered, TaskContext context) {
+    isDue &= isAnswered;
+    if (--dropping == 0) {
+      isBusy = false;
+      onTick(context);
+    }
+  }
+
+  private void letGo(Transfer.Item item, TaskContext context) {
+    dropping++;
     var pending = item.pending;
     var why = item.confirmed.contains(pending.owner())
         ? Why.DELIVERED
@@ -133,6 +149,7 @@ final class Bounds {
       if (answer instanceof StoreAnswer.Confirmed dropped && dropped.holds()) {
         then.announce(event(why));
       }
+      onDropped(answer instanceof StoreAnswer.Confirmed, then);
     });
   }
 

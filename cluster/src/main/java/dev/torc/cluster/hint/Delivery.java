@@ -43,6 +43,8 @@ final class Delivery {
   private Optional<Key> after = Optional.empty();
   private boolean isBusy;
   private boolean isDone;
+  /** Whether the present pass over the hints has listed any. */
+  private boolean hasFound;
   private long startedAt;
   /** A thin line needs more time than the bytes get. So each batch may take twice as long as the last long one. */
   private long extraMillis;
@@ -85,13 +87,16 @@ final class Delivery {
       onFailed(context);
       return;
     }
+    hasFound = (hasFound && after.isPresent()) || !listed.hints().isEmpty();
+    after = listed.reached().map(HintAnswer.Reached::key);
     if (listed.hints().isEmpty()) {
-      isDone = after.isEmpty();
-      after = Optional.empty();
+      isDone = listed.isLast() && !hasFound;
       isBusy = false;
+      if (after.isPresent()) {
+        onTick(context);
+      }
       return;
     }
-    after = listed.isLast() ? Optional.empty() : Optional.of(listed.hints().getLast().key());
     startedAt = context.now().steadyMillis();
     new Transfer(listed.hints().stream().map(pending -> item(pending, context)).toList(), limits, extraMillis,
         this::onTransferred).begin(context);

@@ -1,5 +1,6 @@
 package dev.torc.cluster.reaping;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 
@@ -18,6 +19,8 @@ public record ExpiryTimes(boolean mayDelay) {
   private static final long DELAY_MILLIS = 2_000;
   private static final long MIN_AGAIN_MILLIS = 3_000;
   private static final long MAX_AGAIN_MILLIS = 60_000;
+  /** A stale entry that is nearer stays, as long as a tombstone usually does. */
+  private static final long FAR_MILLIS = 3_600_000;
 
   /**
    * Whether a write needs no entry in the index, because it only puts off an expiry that is still ahead, or in its
@@ -40,6 +43,20 @@ public record ExpiryTimes(boolean mayDelay) {
     long atMillis = onlyExpiry(record);
     boolean isRenewed = atMillis != Content.NEVER && atMillis != entryMillis;
     return isRenewed && atMillis < wallMillis + DELAY_MILLIS ? atMillis + delayOf(record) : atMillis;
+  }
+
+  /** When the only value of the record expires, if that is far ahead; else {@link Content#NEVER}. */
+  public static long farExpiry(StoredRecord record, long wallMillis) {
+    long atMillis = onlyExpiry(record);
+    return atMillis - wallMillis > FAR_MILLIS ? atMillis : Content.NEVER;
+  }
+
+  /**
+   * The time of the entry for a far expiry that replaces a later one. The expiries of one hour share it, so writes with
+   * random lifetimes add few entries. The hours begin at another time for each key.
+   */
+  public static long sharedMillis(Key key, long atMillis) {
+    return atMillis - Math.floorMod(atMillis - key.position(), FAR_MILLIS);
   }
 
   /** When the sweep reports an expired collection again, if no batch has deleted it by then. */

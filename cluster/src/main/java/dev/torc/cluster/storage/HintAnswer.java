@@ -3,12 +3,22 @@ package dev.torc.cluster.storage;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import java.util.List;
+import java.util.Optional;
 
 /** The answers to a {@link HintStep}. */
 public sealed interface HintAnswer extends StoreAnswer {
 
-  /** @param isLast whether there are no further hints */
-  record Listed(List<Pending> hints, boolean isLast) implements HintAnswer {}
+  /** @param reached empty if there are no further hints. A page may be empty without being the last one */
+  record Listed(List<Pending> hints, Optional<Reached> reached) implements HintAnswer {
+    public boolean isLast() { return reached.isEmpty(); }
+  }
+
+  /** The last hint of a page, or a deleted one at which an empty page has ended. */
+  record Reached(Key key, long sinceMillis) {
+    public static Reached of(Pending last) {
+      return new Reached(last.key(), last.hint().sinceMillis());
+    }
+  }
 
   /**
    * One hint.

@@ -64,7 +64,7 @@ public sealed interface HintStep extends StoreStep {
     }
   }
 
-  /** Keeps a record for its owner. Answered with {@link StoreAnswer.Merged}. */
+  /** Keeps a record for its owner, as a hint or {@linkplain #isOnlyNoted as a note}. Answered like a merge. */
   record Keep(NodeId owner, Key key, StoredRecord incoming) implements OnKey {
     public Keep {
       Outlines.requireWhole(incoming);
@@ -72,7 +72,28 @@ public sealed interface HintStep extends StoreStep {
 
     @Override
     public List<Bytes> elements() {
-      return new StoreStep.Merge(key, incoming).elements();
+      return merge().elements();
+    }
+
+    /**
+     * Whether a replica of the key stores no hint. It then performs {@link #merge}, and notes in the same commit that
+     * the owner has missed writes. So it has the write on disk as a hint would be. An owner with few hints still gets
+     * them, because it is probably only late.
+     *
+     * @param owed the hints of the store
+     */
+    public boolean isOnlyNoted(List<HintAnswer.Owed> owed, long maxBytes) {
+      long allBytes = 0;
+      long ownBytes = 0;
+      for (var each : owed) {
+        allBytes += each.bytes();
+        ownBytes += each.owner().equals(owner) ? each.bytes() : 0;
+      }
+      return allBytes > maxBytes && ownBytes >= allBytes / owed.size() / 2;
+    }
+
+    public StoreStep.Merge merge() {
+      return new StoreStep.Merge(key, incoming);
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 public final class MemoryHints {
@@ -25,6 +26,15 @@ public final class MemoryHints {
   /** The hints themselves. A test may read them or roll them back. */
   public TreeMap<Id, Hint> all() {
     return hints;
+  }
+
+  /** Whether a replica merges the record in place of a hint. If so, the owner has missed it from now on. */
+  public boolean notes(HintStep.Keep keep, long maxBytes, long wallMillis) {
+    boolean isNoted = maxBytes < Long.MAX_VALUE && keep.isOnlyNoted(tally(0).owners(), maxBytes);
+    if (isNoted) {
+      missed.put(keep.owner(), wallMillis);
+    }
+    return isNoted;
   }
 
   void continueFrom(MemoryHints former) {
@@ -97,7 +107,8 @@ public final class MemoryHints {
 
   private static StoreAnswer page(List<HintAnswer.Pending> pending, int limit) {
     boolean isLast = pending.size() <= limit;
-    return new HintAnswer.Listed(isLast ? pending : List.copyOf(pending.subList(0, limit)), isLast);
+    return new HintAnswer.Listed(isLast ? pending : List.copyOf(pending.subList(0, limit)),
+        isLast ? Optional.empty() : Optional.of(HintAnswer.Reached.of(pending.get(limit - 1))));
   }
 
   /** The approximate size on a disk. */

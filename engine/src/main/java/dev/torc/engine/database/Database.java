@@ -3,6 +3,7 @@ package dev.torc.engine.database;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.slot.Strays;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.DiskState;
@@ -21,6 +22,7 @@ import dev.torc.engine.slot.UnsettledKeys;
 import dev.torc.engine.table.Tables;
 import dev.torc.engine.table.TablesWrite;
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -56,6 +58,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private final WriteRefusal refusal;
   private final Healing healing;
   private final SyncTimes syncs;
+  private final WritePace pace;
   private final Gate gate = new Gate();
   private final Reclaiming reclaiming = new Reclaiming(this);
   private final UnsettledKeys formerStates = new FormerStates(this,
@@ -66,6 +69,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private volatile Ring ring = Ring.empty();
   private volatile NodeId self = new NodeId(0);
   private volatile long usedBytes;
+  private volatile long maxHintBytes = Long.MAX_VALUE;
   private volatile long keepsUntilMillis = Long.MIN_VALUE;
 
   private Database(EngineConfig config, EngineHost host) {
@@ -74,6 +78,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     this.space = new DiskSpace(config.directory());
     this.refusal = new WriteRefusal(config.lowSpaceBytes());
     this.syncs = new SyncTimes(host.nanos());
+    this.pace = new WritePace(host.nanos());
     this.healing = new Healing(config, space, host.time());
   }
 
@@ -127,6 +132,16 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   public int strays() {
     int unread = ring.epoch() > Topology.FIRST_EPOCH && book().awaiting() > 0 ? 1 : 0;
     return unread + Strays.count(ring, self, slots().forest());
+  }
+
+  public void limitHints(long maxBytes) {
+    maxHintBytes = maxBytes;
+  }
+
+  /** As {@link HintStep.Keep#isOnlyNoted}, and false if this node is no replica of the key. */
+  public boolean onlyNotes(HintStep.Keep keep, Tables tables) {
+    return keep.isOnlyNoted(tables.hints().owners(), maxHintBytes) && !ring.isEmpty()
+        && ring.preferenceList(keep.key().slot(), slots().forest().counts().of(keep.key())).isOwner(self);
   }
 
   public Ring ring() {
@@ -245,6 +260,11 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     if (refusalOfAll() != null) {
       throw new RocksDBException(refusalOfAll());
     }
+    long waitNanos = pace.reserve(batch.getDataSize(), into::slowedBytesPerSecond);
+    if (waitNanos > WritePace.MAX_WAIT_NANOS) {
+      throw new WriteStall();
+    }
+    LockSupport.parkNanos(waitNanos);
     try {
       if (synced) {
         timed(into, tables -> tables.write(batch, true));
@@ -256,6 +276,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
       }
     } catch (RocksDBException cause) {
       if (WriteStall.isOne(cause)) {
+        pace.onRefused(into.slowedBytesPerSecond());
         throw new WriteStall(cause);
       }
       fail(cause);

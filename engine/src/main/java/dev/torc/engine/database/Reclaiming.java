@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees the space of deleted and overwritten values while the disk is nearly full. RocksDB keeps an old value until a
  * compaction reads it together with the write that superseded it, and a few tombstones cause no compaction. So a thread
- * compacts the parts of the database with the most superseded bytes. The same thread compacts the index of a collection
- * whose deleted entries slow down its reads.
+ * compacts the parts of the database with the most superseded bytes. The same thread compacts the ranges whose deleted
+ * entries slow down reads.
  */
 public final class Reclaiming implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reclaiming.class);
@@ -25,7 +25,7 @@ public final class Reclaiming implements AutoCloseable {
   private static final int SLOTS = Slot.COUNT / PARTS;
   /** A part is compacted if its superseded bytes reach this fraction of the average size of a part. */
   private static final int WORTHWHILE = 16;
-  /** After a compaction of the index, the thread rests so many times as long as it has worked. */
+  /** After a compaction for reads, the thread rests so many times as long as it has worked. */
   private static final int REST = 10;
 
   private final Database database;
@@ -56,27 +56,18 @@ public final class Reclaiming implements AutoCloseable {
    */
   void onSecond(boolean isWanted) {
     this.isWanted = isWanted;
-    if (isWanted && isRunning.compareAndSet(false, true)) {
+    if (!compacting.isShutdown() && isRunning.compareAndSet(false, true)) {
       compacting.execute(this::run);
     }
   }
 
-  /**
-   * Called by any shard if reads keep passing deleted entries in this range of the index of collections. If the thread
-   * is busy or rests, nothing happens, and the shard calls again.
-   */
-  public void onWaste(byte[] from, byte[] to) {
-    if (database.now().steadyMillis() >= restUntilMillis && isRunning.compareAndSet(false, true)) {
-      compacting.execute(() -> {
-        long began = database.now().steadyMillis();
-        try {
-          within(tables -> compact(options -> tables.compactOrder(from, to, options)));
-        } finally {
-          long ended = database.now().steadyMillis();
-          restUntilMillis = ended + REST * (ended - began);
-          isRunning.set(false);
-        }
-      });
+  /** Compacts the ranges in which reads keep passing deleted entries, on the calling thread. */
+  public void compactWaste() {
+    long began = database.now().steadyMillis();
+    if (began >= restUntilMillis && database.refusalOfAll() == null) {
+      within(tables -> compact(options -> tables.compactWaste(database.config().memtableBytes(), options)));
+      long ended = database.now().steadyMillis();
+      restUntilMillis = ended + REST * (ended - began);
     }
   }
 
@@ -89,7 +80,8 @@ public final class Reclaiming implements AutoCloseable {
 
   private void run() {
     try {
-      boolean hasRoom = flush();
+      compactWaste();
+      boolean hasRoom = isWanted && flush();
       for (int part = next(); hasRoom && part >= 0 && isWanted; part = next()) {
         hasRoom = reclaim(part);
       }

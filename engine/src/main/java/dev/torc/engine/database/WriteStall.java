@@ -14,6 +14,11 @@ public final class WriteStall extends RocksDBException {
     super(cause.getMessage(), cause.getStatus());
   }
 
+  /** For a write that was not attempted. */
+  WriteStall() {
+    super("RocksDB has slowed writes", new Status(Status.Code.Incomplete, Status.SubCode.None, ""));
+  }
+
   /** Whether RocksDB refused a write because it would have had to wait. */
   public static boolean isOne(Throwable cause) {
     return cause instanceof RocksDBException refused && refused.getStatus() != null

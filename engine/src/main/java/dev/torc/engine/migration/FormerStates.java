@@ -12,6 +12,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.slot.UnsettledKeys;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
@@ -86,8 +87,8 @@ public final class FormerStates implements UnsettledKeys {
     if (opening == database.opening()) {
       return;
     }
-    try (var states = tables.keys(Table.ACCEPTORS)) {
-      states.seek(ScanPoint.START);
+    try (var states = tables.iterate(Table.ACCEPTORS)) {
+      states.seekToFirst();
       isEmpty = !states.isValid();
     } catch (RocksDBException damaged) {
       onDamage.accept(damaged);
@@ -147,9 +148,9 @@ public final class FormerStates implements UnsettledKeys {
       return;
     }
     // Each deletion of a range slows down later reads of the table.
-    try (var states = tables.keys(Table.ACCEPTORS, new ScanPoint(slot + 1, 0))) {
+    try (var states = tables.keys(Table.ACCEPTORS, new ScanPoint(slot + 1, 0), new Budget(1))) {
       states.seek(new ScanPoint(slot, 0));
-      if (states.isValid()) {
+      if (!states.point().isEnd()) {
         tables.deleteSlot(batch, Table.ACCEPTORS, slot);
       }
     }
@@ -170,16 +171,14 @@ public final class FormerStates implements UnsettledKeys {
   /** Reads some states of the slots before {@code end}. It stops only between two positions. */
   private void read(int slot, int end, Tables tables) throws RocksDBException {
     var reached = new ScanPoint(end, 0);
-    try (var states = tables.keys(Table.ACCEPTORS, reached)) {
+    try (var states = tables.keys(Table.ACCEPTORS, reached, new Budget(AT_ONCE))) {
       states.seek(begun.getOrDefault(slot, new ScanPoint(slot, 0)));
-      ScanPoint last = null;
-      for (int count = 0; states.isValid() && (count < AT_ONCE || states.point().equals(last)); count++) {
-        last = states.point();
+      while (states.isValid()) {
         var key = states.key();
         note(key, decode(states.value()).isOpen(record(key, tables)));
         states.next();
       }
-      reached = states.isValid() ? states.point() : reached;
+      reached = states.point().isEnd() ? reached : states.point();
     }
     read.set(slot, reached.slot());
     begun.remove(slot);
@@ -233,19 +232,18 @@ public final class FormerStates implements UnsettledKeys {
     if (!isFinished || database.keepsAll()) {
       return new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "a key is open, or a backup is being taken");
     }
-    try (var states = tables.keys(Table.ACCEPTORS); var batch = new WriteBatch()) {
-      states.seek(dropped);
-      for (int count = 0; states.isValid() && count < AT_ONCE; count++, states.next()) {
+    try (var states = tables.keys(Table.ACCEPTORS, ScanPoint.END, new Budget(AT_ONCE)); var batch = new WriteBatch()) {
+      for (states.seek(dropped); states.isValid(); states.next()) {
         tables.delete(batch, Table.ACCEPTORS, DiskKey.of(states.key()));
         tables.delete(batch, Table.LEFTOVERS, promised(states.key()));
       }
-      if (!states.isValid()) {
+      if (states.point().isEnd()) {
         deleteMeta(MetaKey.FLOOR, tables, batch);
         deleteMeta(MetaKey.UNSETTLED, tables, batch);
       }
       database.write(tables, batch, false);
-      dropped = states.isValid() ? states.point() : ScanPoint.START;
-      isEmpty = !states.isValid();
+      isEmpty = states.point().isEnd();
+      dropped = isEmpty ? ScanPoint.START : states.point();
     }
     if (isEmpty) {
       LOG.info("the migration to format {} is complete at this node; {} keys had an open operation", Format.THIRD,

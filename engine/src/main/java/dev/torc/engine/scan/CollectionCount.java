@@ -45,8 +45,6 @@ final class CollectionCount {
   private static final int BOUND_BYTES = 128;
   /** The bounds are read again after so many elements have left. */
   private static final int MOST_LEFT = 512;
-  /** To pass so many deleted entries takes about 10 ms. */
-  private static final int MOST_WASTED = 25_000;
   private static final int OBJECT_BYTES = 500;
   private static final int ORDER_OBJECT_BYTES = 40;
   private static final int INDEXED = 1;
@@ -93,12 +91,8 @@ final class CollectionCount {
 
   /** Null until a read passes many deleted entries. */
   private Holes holes;
-  /** How many deleted entries of the index reads have passed, beyond one time for each. */
-  private long wasted;
   /** Whether it has followed only a part of a trimming. */
   private boolean isBehind;
-  /** No trimmed entry before this order is stored. */
-  private Bytes droppedTo = Bytes.EMPTY;
 
   /** The memory for which the cache has accounted. */
   long cachedBytes;
@@ -226,6 +220,16 @@ final class CollectionCount {
     return isComplete() && values == count;
   }
 
+  /** How many values readers do not see. */
+  long unseenValues() {
+    return values - count;
+  }
+
+  /** Of all elements, tombstones included. */
+  long records() {
+    return records;
+  }
+
   /** Whether most records are those of live elements. */
   boolean isDense() { return records < 2 * count; }
 
@@ -271,18 +275,6 @@ final class CollectionCount {
   void onHole(Holes.Span span, long deletedEntries) {
     holes = holes == null ? new Holes() : holes;
     holes.onPassed(span, deletedEntries);
-  }
-
-  /** A read has passed so many deleted entries of the index. */
-  void onPassed(long deletedEntries) {
-    wasted += deletedEntries;
-  }
-
-  /** Whether reads pass the same deleted entries again and again. It says so once for them. */
-  boolean takeWaste() {
-    boolean isWasteful = wasted >= MOST_WASTED;
-    wasted = isWasteful ? 0 : wasted;
-    return isWasteful;
   }
 
   Bytes first() {
@@ -335,14 +327,6 @@ final class CollectionCount {
     isBehind = hasMore;
   }
 
-  Bytes droppedTo() {
-    return droppedTo;
-  }
-
-  void onDropped(Bytes order) {
-    droppedTo = Survey.behind(order);
-  }
-
   /** Goes on under these deletions. If it cannot follow them, all elements are counted again. */
   void follow(VersionVector now) {
     isBehind = false;
@@ -356,7 +340,6 @@ final class CollectionCount {
     }
     deleted = now;
     seen = VersionVector.EMPTY;
-    droppedTo = Bytes.EMPTY;
     sum = 0;
     onNoneLive();
   }
@@ -430,9 +413,6 @@ final class CollectionCount {
     long expiry = Summary.expiry(now, deleted);
     isExpiryLoose |= expiryBefore == nextExpiryMillis && expiry > expiryBefore;
     nextExpiryMillis = Math.min(nextExpiryMillis, expiry);
-    if (type == ValueType.STREAM && values(now) > 0 && Element.name(id).compareTo(droppedTo) < 0) {
-      droppedTo = Element.name(id);
-    }
     var orderBefore = order(id, before);
     var order = order(id, now);
     if (order != null && !order.equals(orderBefore)) {
@@ -464,7 +444,6 @@ final class CollectionCount {
     count--;
     orderBytes -= order.size();
     left += isIndexed ? 1 : 0;
-    wasted = Math.max(wasted - 1, -MOST_WASTED);
     if (positions != null) {
       positions.add(order, -1);
     }

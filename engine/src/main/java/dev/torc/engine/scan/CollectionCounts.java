@@ -3,10 +3,12 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.RecentElements;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Summarized;
 import dev.torc.engine.table.Table;
@@ -186,17 +188,17 @@ public final class CollectionCounts {
     }
     count.follow(deleted);
     boolean begins = count.nextPlace() == 0;
-    count.onCounted(ElementScan.walk(count.collection(), count.type(), count.nextPlace(), looks, tables,
+    count.onCounted(ElementScan.walk(count.collection(), count.type(), count.nextPlace(), ElementScan.budget(looks),
+        tables,
         (key, element) -> {
           count.change(key, element.id(), StoredRecord.EMPTY, element.record());
           if (isStored && !count.hasWholeIndex()) {
             OrderIndex.write(tables, batch, count.collection(), count.type(),
                 new Element(element.id(), StoredRecord.EMPTY), element.record(), database.format());
           }
-          return true;
         }));
     if (isStored && begins && !count.isAllLive()) {
-      new Visit(count.collection(), count.type(), 0).planNow(expiry, database.now());
+      expiry.visits().planNow(Visit.ofAll(count.collection(), count.type()), database.now());
       expiry.writePlanned(tables, batch);
     }
     if (isStored) {
@@ -207,69 +209,71 @@ public final class CollectionCounts {
     }
   }
 
-  /** Counts on. Returns whether the count is complete. */
-  public boolean count(Key collection, ValueType type, StoredRecord root, int looks, Tables tables)
-      throws RocksDBException {
-    return of(collection, type, root.deleted(0), looks, new RecordReader(cache, tables)).isComplete();
+  /** Performs one slice of a visit. Returns what is left of it. */
+  public Optional<Visit> visit(Visit visit, StoredRecord root, int looks, Budget budget, Visit.Dropper dropper,
+      Tables tables) throws RocksDBException {
+    var reader = new RecordReader(cache, tables);
+    var count = of(visit.collection(), visit.type(), root.deleted(0), looks, reader);
+    budget.endIf(!count.isComplete());
+    return count.isComplete() ? new VisitSlice(count, budget, dropper, reader).perform(visit) : Optional.of(visit);
   }
 
   /** A step has read from the index of this collection. */
   void onRead(CollectionCount count) {
-    if (count.orders() != null) {
-      return;
-    }
-    account(count);
-    if (count.takeWaste()) {
-      database.reclaiming().onWaste(OrderKey.ofCollection(count.collection(), OrderIndex.EXPIRING),
-          OrderKey.behind(OrderKey.ofCollection(count.collection(), count.type())));
+    if (count.orders() == null) {
+      account(count);
     }
   }
 
-  /** Whether an element may have a value that readers do not see. */
-  public boolean hasUnseenValues(Key collection, ValueType type, Tables tables) throws RocksDBException {
-    return !find(new Id(collection, type), new RecordReader(cache, tables)).isAllLive();
+  /** False only if the counts of all types show that the key has no record of an element. */
+  boolean mayHaveRecords(Key collection, Tables tables) throws RocksDBException {
+    for (var type : TYPES) {
+      if (type != ValueType.STRING && !find(new Id(collection, type), new RecordReader(cache, tables)).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Reads the orders of a collection that has become small, so that further reads need no iterator. */
   void list(CollectionCount count, RecordReader reader) throws RocksDBException {
     if (count.wantsOrders() && hasIndex(count.type())) {
-      var orders = new ArrayList<Bytes>();
-      try (var cursor = OrderCursor.of(count, Bytes.EMPTY, null, false, reader)) {
-        while (orders.size() <= count.count() && cursor.next()) {
-          orders.add(cursor.order());
-        }
-      }
-      count.onOrders(orders);
+      count.onOrders(OrderCursor.all(count, reader));
       account(count);
     }
   }
 
   /**
-   * The ids of all elements with a value under this root, if they are few and known. Asked before a commit writes
-   * another root.
-   */
-  public Optional<List<Bytes>> few(Key collection, ValueType type, StoredRecord root, Tables tables)
-      throws RocksDBException {
-    var count = find(new Id(collection, type), new RecordReader(cache, tables));
-    if (count.hasNoValue()) {
-      return Optional.of(List.of());
-    }
-    return count.isAllLive() && count.orders() != null && count.count() <= CollectionCount.MOST_STORED
-        && count.deleted().equals(root.deleted(0))
-            ? Optional.of(count.orders().stream().map(order -> OrderIndex.id(type, order)).toList())
-            : Optional.empty();
-  }
-
-  /**
-   * A commit trims a stream. Returns the ids of the entries that go, if they are few enough to drop them in that
-   * commit.
+   * The elements whose values a new root may remove.
    *
-   * @param deleted by the record that the key has after the commit
+   * @param ids few enough to drop them in the commit of that root
+   * @param areAll whether no other element has such a value
+   * @param visit finds all of them
    */
-  public Optional<List<Bytes>> trim(Key stream, VersionVector deleted, Tables tables) throws RocksDBException {
-    var id = new Id(stream, ValueType.STREAM);
+  public record Removed(List<Bytes> ids, boolean areAll, Visit visit) {}
+
+  /** Asked before a commit writes a root with other deletions. */
+  public Removed removed(Key collection, ValueType type, VersionVector before, VersionVector deleted, Tables tables)
+      throws RocksDBException {
+    var id = new Id(collection, type);
     var reader = new RecordReader(cache, tables);
     var count = find(id, reader);
+    var visit = Visit.ofAll(collection, type)
+        .inIndex(count.isAllLive() && count.count() > 0 ? count.first() : Bytes.EMPTY);
+    if (type == ValueType.STREAM && CollectionState.isTrimming(before, deleted)) {
+      var trimmed = trim(id, count, deleted, reader);
+      return new Removed(trimmed.orElse(List.of()), trimmed.isPresent(), visit);
+    }
+    if (count.orders() == null || count.count() > CollectionCount.MOST_STORED) {
+      return new Removed(List.of(), false, visit);
+    }
+    return new Removed(count.orders().stream().map(order -> OrderIndex.id(type, order)).toList(), count.isAllLive(),
+        visit);
+  }
+
+  /** Returns the ids of the entries that go, if they are few. */
+  private Optional<List<Bytes>> trim(Id id, CollectionCount count, VersionVector deleted, RecordReader reader)
+      throws RocksDBException {
     var trimmed = count.canTrim(deleted)
         ? TrimmedEntries.follow(count, deleted, MOST_DROPPED_IN_COMMIT, reader)
         : Optional.<List<Bytes>>empty();
@@ -277,12 +281,6 @@ public final class CollectionCounts {
       changed.put(id, count);
     }
     return trimmed.filter(ids -> count.isComplete());
-  }
-
-  /** The ids of trimmed entries that are still stored. Each is returned once. The count must be complete. */
-  public List<Bytes> trimmed(Key stream, int most, Tables tables) throws RocksDBException {
-    var reader = new RecordReader(cache, tables);
-    return TrimmedEntries.stored(find(new Id(stream, ValueType.STREAM), reader), most, reader);
   }
 
   /**
@@ -399,6 +397,8 @@ public final class CollectionCounts {
       return;
     }
     count.onBoundsRead();
+    // The removals since the last time took longer than a pass over so many entries.
+    reader.allowDeleted(OrderScan.LOOKS);
     if (Selected.Range.isOrdered(count.type())) {
       readEnd(count, false, reader);
       readEnd(count, true, reader);

@@ -19,6 +19,7 @@ import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 
 /** Answers the steps that read a key with its summary, or with a page or a range of its elements. */
@@ -123,6 +124,7 @@ final class CollectionReads {
     if (apart.size() < range.apart().size()) {
       return AnswerSizes.tooLarge(maxBytes);
     }
+    keepsWhole(count, count.count());
     var changed = counts.changed(fetch.key(), range.type(), range.apart(), steadyMillis);
     return canList(range, count)
         ? new StoreAnswer.HeldRange(root.withElements(apart), survey(count, range, apart, changed))
@@ -155,12 +157,32 @@ final class CollectionReads {
     }
     var deleted = root.deleted(0);
     var page = new ElementPage(fetch.key(), fetch.page(), reader);
-    int lastPlace = page.walk(element -> !Purge.hasDeleted(deleted, element.record().version()));
+    Predicate<Element> isListed = element -> !Purge.hasDeleted(deleted, element.record().version());
+    int lastPlace = page.walk(isListed);
+    if (lastPlace < Key.LAST_PLACE && !page.isFull()) {
+      var count = counts.of(fetch.key(), fetch.page().type(), deleted, LOOKS_BESIDE_LIST, reader);
+      if (keepsWhole(count, count.records())) {
+        page = new ElementPage(fetch.key(), fetch.page(), reader);
+        lastPlace = count.records() == count.count() && count.orders() != null
+            ? page.listLive(count, counts.hasIndex(count.type()))
+            : page.walk(isListed);
+      }
+    }
     var found = page.found();
     if (fetch.page().fromPlace() == 0 && lastPlace == Key.LAST_PLACE) {
       cache.putElements(fetch.key(), fetch.page().type(), deleted, found);
     }
     return fetch.answer(root, found, lastPlace);
+  }
+
+  /**
+   * A merged read sees one moment only within one step, and so does its repair. So deleted entries do not end its page
+   * of a small collection. They still count as waste.
+   */
+  private boolean keepsWhole(CollectionCount count, long rows) {
+    boolean isSmall = count.isComplete() && rows <= ElementScan.LOOKS_FOR_PAGE;
+    reader.allowDeleted(isSmall ? Integer.MAX_VALUE : 0);
+    return isSmall;
   }
 
   /** The elements with these ids; fewer if they have too many bytes. */

@@ -7,22 +7,23 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.config.EngineConfig;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
+import dev.torc.engine.table.RowRange;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
  * An index of expiring values by time: one entry in {@link Table#EXPIRY} for each. Slots are grouped in buckets, so
- * that a shard finds its own entries. An entry is written with its value, and is deleted only by the sweep, even if the
- * value is gone before. The sweep may also plan to come back to a key, and {@link Visit}s wait here too.
+ * that a shard finds its own entries. An entry is written with its value. If the value goes earlier, only a far entry
+ * is deleted with it. The sweep may also plan to come back to a key, and {@link Visit}s wait here too.
  *
  * <p>
  * For each bucket the shard holds in memory where the next sweep begins. So a sweep does not start without need, and
@@ -35,51 +36,73 @@ public final class ExpiryIndex {
 
   /** The name of a field may have megabytes. A prefix of its entry leads to the same place, or a little before it. */
   private static final int MAX_REACHED_BYTES = 2_048;
+  private static final long LOOK_AHEAD_MILLIS = 5_000;
 
   private final int shard;
   private final int shards;
-  private final long[] emptyBefore = new long[BUCKETS];
-  /** The entry at which the next sweep begins; null for the first entry of the time in {@link #emptyBefore}. */
+  /** For each bucket, the entry at which the next sweep begins. */
   private final byte[][] reached = new byte[BUCKETS][];
   private final List<Planned> planned = new ArrayList<>();
 
+  private final Visits visits = new Visits();
+  /** The time of the last sweep. An earlier entry would make the next one pass all that were deleted since then. */
+  private long sweptMillis;
+  /** The bucket with which the next sweep begins. */
+  private int nextBucket;
   private ExpiryTimes times = new ExpiryTimes(false);
 
   private record Planned(Key key, long atMillis) {}
 
   public ExpiryIndex(int shard, int shards) {
     this.shard = shard;
+    this.nextBucket = shard;
     this.shards = shards;
+    forget();
   }
 
   /** An entry that is due, and its key. */
-  public record Due(byte[] entry, Key key) {}
+  public record Due(byte[] entry, Key key, Bytes value) {
+    public long atMillis() {
+      return time(entry);
+    }
+  }
+
+  public Visits visits() {
+    return visits;
+  }
 
   public void allowDelay(boolean isAllowed) {
     times = new ExpiryTimes(isAllowed);
   }
 
   public void forget() {
-    Arrays.fill(emptyBefore, 0);
-    Arrays.fill(reached, null);
+    Arrays.setAll(reached, bucket -> entry(bucket, 0, NOTHING));
   }
 
-  /** Adds an entry for each value of the record that expires. */
-  public void write(Tables tables, WriteBatch batch, Key key, byte[] diskKey, StoredRecord record)
-      throws RocksDBException {
+  /** Adds an entry for each value of a changed record that expires. */
+  public void write(Tables tables, WriteBatch batch, Key key, byte[] diskKey, StoredRecord before, StoredRecord record,
+      long wallMillis) throws RocksDBException {
+    long farMillis = ExpiryTimes.farExpiry(before, wallMillis);
+    if (farMillis != Content.NEVER) {
+      tables.delete(batch, Table.EXPIRY, entry(key.slot() % BUCKETS, farMillis, diskKey));
+    }
     var siblings = record.siblings();
     for (int i = 0; i < siblings.size(); i++) {
       var content = siblings.get(i).content();
       if (!content.isTombstone() && content.expiresAtMillis() != Content.NEVER) {
-        write(tables, batch, key, diskKey, content.expiresAtMillis());
+        boolean isMoved = farMillis != Content.NEVER && ExpiryTimes.farExpiry(record, wallMillis) != Content.NEVER
+            && tables.has(Table.SUMMARIES);
+        long atMillis = isMoved ? ExpiryTimes.sharedMillis(key, content.expiresAtMillis()) : content.expiresAtMillis();
+        write(tables, batch, key, diskKey, Math.max(atMillis, Math.min(sweptMillis, wallMillis)), NOTHING);
       }
     }
   }
 
-  private void write(Tables tables, WriteBatch batch, Key key, byte[] diskKey, long atMillis) throws RocksDBException {
-    int bucket = key.slot() % BUCKETS;
-    comesBack(bucket, atMillis);
-    tables.put(batch, Table.EXPIRY, entry(bucket, atMillis, diskKey), NOTHING);
+  private void write(Tables tables, WriteBatch batch, Key key, byte[] diskKey, long atMillis, byte[] value)
+      throws RocksDBException {
+    var entry = entry(key.slot() % BUCKETS, atMillis, diskKey);
+    comesBack(entry);
+    tables.put(batch, Table.EXPIRY, entry, value);
   }
 
   /** As {@link ExpiryTimes#isPutOff}. */
@@ -103,63 +126,78 @@ public final class ExpiryIndex {
   public void writePlanned(Tables tables, WriteBatch batch) throws RocksDBException {
     for (int i = 0; i < planned.size(); i++) {
       var entry = planned.get(i);
-      write(tables, batch, entry.key, DiskKey.of(entry.key), entry.atMillis);
+      write(tables, batch, entry.key, DiskKey.of(entry.key), entry.atMillis, NOTHING);
     }
     planned.clear();
+    for (var entry : visits.takeUnwritten()) {
+      var key = entry.visit().key();
+      write(tables, batch, key, DiskKey.of(key), entry.atMillis(), entry.visit().value());
+    }
   }
 
   /** The next sweep takes this entry again. */
   public void giveBack(Due due) {
-    comesBack(due.entry[0], time(due.entry));
+    comesBack(due.entry);
   }
 
-  /** Lets the next sweep begin at the new entry, if it is earlier than the current begin. */
-  private void comesBack(int bucket, long atMillis) {
-    if (atMillis <= emptyBefore[bucket]) {
-      emptyBefore[bucket] = atMillis;
-      reached[bucket] = null;
+  /** Lets the next sweep begin at the entry, if it is earlier than the current begin. */
+  private void comesBack(byte[] entry) {
+    int bucket = entry[0];
+    if (Arrays.compareUnsigned(entry, reached[bucket]) < 0) {
+      beginAt(entry);
     }
+  }
+
+  private void beginAt(byte[] entry) {
+    reached[entry[0]] = Arrays.copyOf(entry, Math.min(entry.length, MAX_REACHED_BYTES));
   }
 
   public boolean isDue(long wallMillis) {
+    return firstMillis() <= wallMillis;
+  }
+
+  /** No entry is earlier. It is 0 until each bucket was read. */
+  public long firstMillis() {
+    long first = Long.MAX_VALUE;
     for (int bucket = shard; bucket < BUCKETS; bucket += shards) {
-      if (emptyBefore[bucket] <= wallMillis) {
-        return true;
-      }
+      first = Math.min(first, time(reached[bucket]));
     }
-    return false;
+    return first;
   }
 
   /**
-   * The first entries that are due, up to {@code limit}, or fewer with long keys. The next call continues behind them.
-   * If they are not deleted, the caller must call {@link #forget}.
+   * Entries that are due, up to {@code limit}, or fewer with long keys. The buckets take turns to be first. The next
+   * call continues behind these entries. If they are not deleted, the caller must call {@link #forget}.
    */
   public List<Due> takeDue(Tables tables, int limit, long wallMillis) throws RocksDBException {
+    sweptMillis = wallMillis;
     var due = new ArrayList<Due>();
-    long bytes = 0;
-    for (int bucket = shard; bucket < BUCKETS && due.size() < limit; bucket += shards) {
-      if (emptyBefore[bucket] > wallMillis) {
-        continue;
-      }
-      // Without the bound, RocksDB would pass all deleted entries of the following buckets.
-      // The blocks enter the cache, because the next slice begins in the same ones.
-      try (var end = new Slice(new byte[] {(byte) (bucket + 1)});
-          var options = new ReadOptions().setIterateUpperBound(end);
-          var entries = tables.iterate(Table.EXPIRY, options)) {
-        entries.seek(reached[bucket] == null ? entry(bucket, emptyBefore[bucket], NOTHING) : reached[bucket]);
-        var entry = entries.isValid() ? entries.key() : null;
-        while (entry != null && time(entry) <= wallMillis && due.size() < limit && bytes < Outlines.PIECE_BYTES) {
-          bytes += entry.length;
-          due.add(new Due(entry, DiskKey.parse(entry, KEY_FROM)));
-          entries.next();
-          entry = entries.isValid() ? entries.key() : null;
-        }
-        boolean more = entry != null;
-        emptyBefore[bucket] = more ? time(entry) : Long.MAX_VALUE;
-        reached[bucket] = more ? Arrays.copyOf(entry, Math.min(entry.length, MAX_REACHED_BYTES)) : null;
+    var budget = new Budget(limit, Outlines.PIECE_BYTES);
+    int first = nextBucket;
+    for (int turn = 0; turn < BUCKETS && !budget.isSpent(); turn += shards) {
+      int bucket = (first + turn) % BUCKETS;
+      if (time(reached[bucket]) <= wallMillis) {
+        nextBucket = due.isEmpty() ? (bucket + shards) % BUCKETS : nextBucket;
+        take(bucket, tables, budget, due);
       }
     }
     return due;
+  }
+
+  private void take(int bucket, Tables tables, Budget budget, List<Due> into) throws RocksDBException {
+    // The deleted entries of the far future are not passed.
+    var end = entry(bucket, sweptMillis + LOOK_AHEAD_MILLIS, NOTHING);
+    try (var entries = tables.iterate(new RowRange(Table.EXPIRY, reached[bucket], end), budget)) {
+      for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+        var entry = entries.key();
+        if (time(entry) > sweptMillis) {
+          break;
+        }
+        var key = DiskKey.parse(entry, KEY_FROM);
+        into.add(new Due(entry, key, key.isElement() ? Bytes.of(entries.value()) : Bytes.EMPTY));
+      }
+      beginAt(entries.isValid() || entries.isPaused() ? entries.key() : end);
+    }
   }
 
   private static long time(byte[] entry) {

@@ -2,20 +2,21 @@ package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.OrderKey;
+import dev.torc.engine.table.RowRange;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.TableCursor;
-import dev.torc.engine.table.Tables;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Slice;
 
 /** Walks over the orders of one collection between two bounds: in memory if they are known, else in the index. */
 abstract class OrderCursor implements AutoCloseable {
@@ -26,8 +27,13 @@ abstract class OrderCursor implements AutoCloseable {
     UNKNOWN
   }
 
-  /** Moves to the next order, at first to the first one. False at the end. */
+  /** Moves to the next order, at first to the first one. False at the end, and at a pause. Another call ends that. */
   abstract boolean next() throws RocksDBException;
+
+  /** After a pause, the bound of what is left: its beginning, or its end if the cursor is reversed. */
+  Optional<Bytes> rest() {
+    return Optional.empty();
+  }
 
   abstract Bytes order();
 
@@ -47,7 +53,8 @@ abstract class OrderCursor implements AutoCloseable {
    *
    * @param to null for the end of the collection
    */
-  static OrderCursor of(CollectionCount count, Bytes from, Bytes to, boolean isReversed, RecordReader reader) {
+  static OrderCursor of(CollectionCount count, Bytes from, Bytes to, boolean isReversed, Budget budget,
+      RecordReader reader) {
     var orders = count.orders();
     if (orders != null) {
       int start = index(orders, from);
@@ -55,37 +62,49 @@ abstract class OrderCursor implements AutoCloseable {
       return new InMemory(isReversed ? part.reversed() : part);
     }
     if (!count.isComplete()) {
-      return inIndex(count, count.type(), from, to, isReversed, reader);
+      return inIndex(count, count.type(), from, to, isReversed, budget, reader);
     }
     var span = new Holes.Span(from.compareTo(count.first()) < 0 ? count.first() : from,
         to == null || to.compareTo(count.end()) > 0 ? count.end() : to);
     if (count.holes() == null) {
-      return inIndex(count, count.type(), span.from(), span.to(), isReversed, reader);
+      return inIndex(count, count.type(), span.from(), span.to(), isReversed, budget, reader);
     }
     var parts = count.holes().outside(span);
     return new InParts((isReversed ? parts.reversed() : parts).iterator(),
-        part -> inIndex(count, count.type(), part.from(), part.to(), isReversed, reader));
+        part -> inIndex(count, count.type(), part.from(), part.to(), isReversed, budget, reader));
+  }
+
+  /** The orders of a collection whose values are all live. They are fewer if one step cannot read them all. */
+  static List<Bytes> all(CollectionCount count, RecordReader reader) throws RocksDBException {
+    var orders = new ArrayList<Bytes>();
+    try (var cursor = of(count, Bytes.EMPTY, null, false, ElementScan.budget(count.count() + 1), reader)) {
+      while (cursor.next()) {
+        orders.add(cursor.order());
+      }
+    }
+    return orders;
   }
 
   /** The entries of the index, also those of elements that are deleted. */
-  static OrderCursor ofIndex(CollectionCount count, Bytes from, Bytes to, RecordReader reader) {
-    return inIndex(count, count.type(), from, to, false, reader);
+  static OrderCursor ofIndex(CollectionCount count, Bytes from, Budget budget, RecordReader reader) {
+    return inIndex(count, count.type(), from, null, false, budget, reader);
   }
 
   /** The orders of the fields that expire. */
-  static OrderCursor ofExpiring(CollectionCount count, Bytes from, Bytes to, boolean isReversed, RecordReader reader) {
+  static OrderCursor ofExpiring(CollectionCount count, Bytes from, Bytes to, boolean isReversed, Budget budget,
+      RecordReader reader) {
     long nextMillis = count.summary().nextExpiryMillis();
     var first = BigEndian.of(nextMillis);
     return nextMillis == Summary.NO_EXPIRY
         ? new InMemory(List.of())
-        : inIndex(count, OrderIndex.EXPIRING, from.compareTo(first) < 0 ? first : from, to, isReversed, reader);
+        : inIndex(count, OrderIndex.EXPIRING, from.compareTo(first) < 0 ? first : from, to, isReversed, budget, reader);
   }
 
   private static OrderCursor inIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed,
-      RecordReader reader) {
+      Budget budget, RecordReader reader) {
     return to != null && from.compareTo(to) >= 0 || !reader.tables().has(Table.ORDER)
         ? new InMemory(List.of())
-        : new InIndex(count, type, new Holes.Span(from, to), isReversed, reader);
+        : new InIndex(count, type, new Holes.Span(from, to), isReversed, budget, reader);
   }
 
   private static int index(List<Bytes> orders, Bytes order) {
@@ -130,7 +149,7 @@ abstract class OrderCursor implements AutoCloseable {
     @Override
     boolean next() throws RocksDBException {
       while (!current.next()) {
-        if (!parts.hasNext()) {
+        if (!parts.hasNext() || current.rest().isPresent()) {
           return false;
         }
         close();
@@ -142,6 +161,11 @@ abstract class OrderCursor implements AutoCloseable {
     @Override
     Bytes order() {
       return current.order();
+    }
+
+    @Override
+    Optional<Bytes> rest() {
+      return current.rest();
     }
 
     @Override
@@ -165,13 +189,9 @@ abstract class OrderCursor implements AutoCloseable {
     private final CollectionCount count;
     private final Holes.Span span;
     private final boolean notesHoles;
-    private final Tables.PassedDeletions deletions;
     private final boolean isAllLive;
     private final boolean isReversed;
     private final byte[] head;
-    private final Slice lower;
-    private final Slice upper;
-    private final ReadOptions options;
     private final TableCursor entries;
     private boolean hasBegun;
     private long checkedDeletions;
@@ -181,24 +201,26 @@ abstract class OrderCursor implements AutoCloseable {
     private Bytes order;
     private byte[] entry;
 
-    private InIndex(CollectionCount count, ValueType type, Holes.Span span, boolean isReversed, RecordReader reader) {
+    private InIndex(CollectionCount count, ValueType type, Holes.Span span, boolean isReversed, Budget budget,
+        RecordReader reader) {
       var tables = reader.tables();
       this.count = count;
       this.span = span;
       this.notesHoles = reader.isBetweenCommits() && count.isComplete() && type == count.type() && span.to() != null;
-      this.deletions = tables.countPassedDeletions();
       this.isAllLive = count.isAllLive();
       this.isReversed = isReversed;
       this.head = OrderKey.ofCollection(count.collection(), type);
-      this.lower = new Slice(OrderKey.of(head, span.from()));
-      this.upper = new Slice(span.to() == null ? OrderKey.behind(head) : OrderKey.of(head, span.to()));
-      this.options = new ReadOptions().setVerifyChecksums(true).setIterateLowerBound(lower).setIterateUpperBound(upper);
-      this.entries = tables.iterate(Table.ORDER, options);
+      budget.allowDeleted(reader.allowedDeleted());
+      this.entries = tables.iterate(new RowRange(Table.ORDER, OrderKey.of(head, span.from()),
+          span.to() == null ? OrderKey.behind(head) : OrderKey.of(head, span.to())), budget);
     }
 
     @Override
     boolean next() throws RocksDBException {
-      if (hasBegun && isReversed) {
+      boolean resumes = entries.isPaused();
+      if (resumes) {
+        entries.resume();
+      } else if (hasBegun && isReversed) {
         entries.prev();
       } else if (hasBegun) {
         entries.next();
@@ -210,19 +232,24 @@ abstract class OrderCursor implements AutoCloseable {
       var left = order;
       order = null;
       entry = null;
-      if (notesHoles && (left != null || !hasBegun)) {
+      if (notesHoles && !resumes && (left != null || !hasBegun)) {
         noteHole(left);
       }
       hasBegun = true;
       return entries.isValid();
     }
 
+    @Override
+    Optional<Bytes> rest() {
+      return entries.isPaused() ? Optional.of(isReversed ? Survey.behind(order()) : order()) : Optional.empty();
+    }
+
     /** @param left the order before the last move; null if that was the first one */
     private void noteHole(Bytes left) {
-      long passed = deletions.count() - checkedDeletions;
+      long passed = entries.passedDeleted() - checkedDeletions;
       checkedDeletions += passed;
       if (passed >= Holes.MIN_DELETED) {
-        var reached = entries.isValid() ? order() : null;
+        var reached = entries.isValid() || entries.isPaused() ? order() : null;
         var low = isReversed ? reached : left;
         var high = isReversed ? left : reached;
         count.onHole(new Holes.Span(low == null ? span.from() : Survey.behind(low), high == null ? span.to() : high),
@@ -250,12 +277,7 @@ abstract class OrderCursor implements AutoCloseable {
 
     @Override
     public void close() {
-      count.onPassed(deletions.count());
-      deletions.close();
       entries.close();
-      options.close();
-      upper.close();
-      lower.close();
     }
   }
 }

@@ -45,7 +45,11 @@ final class OrderIndex {
   /** The id of the element with this order. */
   static Bytes id(ValueType type, Bytes order) {
     return Element.id(type,
-        Selected.Range.isOrdered(type) ? Element.name(type, order) : order.slice(PLACE_BYTES, order.size()));
+        Selected.Range.isOrdered(type) ? Element.name(type, order) : nameByPlace(order));
+  }
+
+  static Bytes nameByPlace(Bytes order) {
+    return order.slice(PLACE_BYTES, order.size());
   }
 
   /** The least order of a field or a member of a set with this place. */

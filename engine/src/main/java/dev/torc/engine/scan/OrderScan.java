@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.engine.table.Budget;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -39,7 +40,7 @@ final class OrderScan {
   private Bytes to;
   private long passed;
   private long bytes;
-  private int looks;
+  private Budget budget;
   /** The first element that exists, also if it is apart. */
   private Bytes outermost;
 
@@ -116,10 +117,11 @@ final class OrderScan {
 
   private Optional<Bytes> walk(int maxLooks) throws RocksDBException {
     Optional<Bytes> next;
+    budget = new Budget(maxLooks);
     try (var cursor = isOfFields()
-        ? OrderCursor.ofExpiring(count, from, to, range.isReversed(), reader)
-        : OrderCursor.of(count, from, to, range.isReversed(), reader)) {
-      next = read(cursor, maxLooks);
+        ? OrderCursor.ofExpiring(count, from, to, range.isReversed(), budget, reader)
+        : OrderCursor.of(count, from, to, range.isReversed(), budget, reader)) {
+      next = read(cursor);
     }
     if (count.isComplete() && count.count() > 0) {
       narrow(next);
@@ -149,14 +151,14 @@ final class OrderScan {
     }
   }
 
-  private Optional<Bytes> read(OrderCursor cursor, int maxLooks) throws RocksDBException {
+  private Optional<Bytes> read(OrderCursor cursor) throws RocksDBException {
     long skipped = range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
     var sought = range.valueHash();
     while (cursor.next()) {
-      if (looks >= maxLooks || reader.hasFilledPage(bytes) || (range.limit() > 0 && listed.size() == range.limit())) {
+      if (reader.hasFilledPage(bytes) || (range.limit() > 0 && listed.size() == range.limit())) {
         return Optional.of(range.isReversed() ? Survey.behind(cursor.order()) : cursor.order());
       }
-      looks += range.isReversed() ? LOOKS_BACKWARDS : 1;
+      budget.spend(range.isReversed() ? LOOKS_BACKWARDS - 1 : 0);
       var state = cursor.state();
       boolean mayBeListed = passed >= skipped
           && (sought.isEmpty() || IndexEntry.mayHave(cursor.entry(), sought.getAsLong()));
@@ -166,7 +168,7 @@ final class OrderScan {
         look(cursor, state == OrderCursor.State.LIVE, mayBeListed);
       }
     }
-    return Optional.empty();
+    return cursor.rest();
   }
 
   /** The element gets a record only if it may belong to the page, or if the entry does not decide. */
@@ -200,7 +202,7 @@ final class OrderScan {
   private Element element(Bytes id, StoredRecord known) throws RocksDBException {
     long among = range.valueHash().isPresent() ? count.count() : Math.min(range.limit(), count.count());
     var record = known != null ? known : reader.record(count.collection().element(id), among);
-    looks += LOOKS_FOR_RECORD;
+    budget.spend(LOOKS_FOR_RECORD);
     bytes += id.size() + record.heldBytes();
     return new Element(id, record);
   }

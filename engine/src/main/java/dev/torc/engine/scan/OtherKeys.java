@@ -2,7 +2,9 @@ package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
+import dev.torc.engine.table.RowRange;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.TableCursor;
 import dev.torc.engine.table.Tables;
@@ -20,10 +22,12 @@ public final class OtherKeys implements AutoCloseable {
 
   private final int database;
   private final Tables tables;
+  private final Budget budget;
   /** Opened when it is needed. */
   private TableCursor entries;
 
-  OtherKeys(int database, Tables tables) {
+  OtherKeys(int database, Tables tables, Budget budget) {
+    this.budget = budget;
     this.database = database;
     this.tables = tables;
   }
@@ -41,17 +45,18 @@ public final class OtherKeys implements AutoCloseable {
     }
   }
 
-  /** Where the first key of the database is from this point on; {@link ScanPoint#END} if there is none. */
+  /** The database has no key from this point to before the returned one. */
   ScanPoint ceiling(ScanPoint from) throws RocksDBException {
     if (from.isEnd() || !tables.has(Table.OTHER_KEYS)) {
       return ScanPoint.END;
     }
-    entries = entries == null ? tables.iterate(Table.OTHER_KEYS) : entries;
+    if (entries == null) {
+      entries = tables.iterate(new RowRange(Table.OTHER_KEYS, entry(database, NOTHING), entry(database + 1, NOTHING)),
+          budget);
+    }
     entries.seek(entry(database, DiskKey.of(new Key(Bytes.EMPTY, from.slot(), from.position(), database))));
-    var found = entries.isValid() ? entries.key() : null;
-    return found == null || found[0] != database
-        ? ScanPoint.END
-        : new ScanPoint(DiskKey.slot(found, 1), DiskKey.position(found, 1));
+    var found = entries.isValid() || entries.isPaused() ? entries.key() : null;
+    return found == null ? ScanPoint.END : new ScanPoint(DiskKey.slot(found, 1), DiskKey.position(found, 1));
   }
 
   private static byte[] entry(int database, byte[] diskKey) {

@@ -131,7 +131,12 @@ final class Positions {
    * @param below how many live elements of the segment lie before the higher entry
    */
   void cut(Bytes lower, Bytes higher, long below) {
-    var order = Arrays.copyOf(higher.array(), shared(lower.array(), higher.array()) + 1);
+    cutAt(higher.slice(0, shared(lower.array(), higher.array()) + 1), below);
+  }
+
+  /** As {@link #cut}, at an order that lies inside a segment. */
+  void cutAt(Bytes at, long below) {
+    var order = at.array();
     int number = blockOf(order);
     var block = blocks.get(number);
     block.insert(block.floor(order), order, below);

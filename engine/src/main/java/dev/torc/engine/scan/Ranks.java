@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.version.Element;
+import dev.torc.engine.table.Budget;
 import dev.torc.protocol.Bytes;
 import org.rocksdb.RocksDBException;
 
@@ -27,7 +28,7 @@ final class Ranks {
   private final CollectionCount count;
   private final RecordReader reader;
   private final Positions positions;
-  private long looks;
+  private final Budget budget = new Budget(OrderScan.LOOKS);
 
   /** The count must be complete. */
   Ranks(CollectionCount count, RecordReader reader) {
@@ -101,7 +102,7 @@ final class Ranks {
 
     /** Passes so many live elements, and returns the order of the next one. Null if there is none. */
     private Bytes pass(Bytes from, Bytes to, long wanted) throws RocksDBException {
-      try (var cursor = OrderCursor.of(count, from, to, isReversed, reader)) {
+      try (var cursor = OrderCursor.of(count, from, to, isReversed, budget, reader)) {
         Bytes beforeCut = null;
         while (cursor.next()) {
           if (beforeCut != null) {
@@ -117,7 +118,11 @@ final class Ranks {
           }
           beforeCut = isCutDue() ? cursor.order() : null;
         }
-        return null;
+        if (cursor.rest().isEmpty()) {
+          return null;
+        }
+        positions.cutAt(cursor.rest().get(), isReversed ? size - live : live);
+        throw new Unfinished();
       }
     }
 
@@ -128,11 +133,11 @@ final class Ranks {
 
     private void cut(Bytes last, Bytes next) {
       positions.cut(isReversed ? next : last, isReversed ? last : next, isReversed ? size - live : live);
-      looks += (long) entries * ((isReversed ? OrderScan.LOOKS_BACKWARDS : 1) + last.size() / BYTES_FOR_LOOK);
+      budget.spend((long) entries * ((isReversed ? OrderScan.LOOKS_BACKWARDS - 1 : 0) + last.size() / BYTES_FOR_LOOK));
       size -= live;
       entries = 0;
       live = 0;
-      if (looks >= OrderScan.LOOKS) {
+      if (budget.isSpent()) {
         throw new Unfinished();
       }
     }
@@ -145,7 +150,7 @@ final class Ranks {
     }
     var order = cursor.order();
     var id = OrderIndex.id(count.type(), order);
-    looks += OrderScan.LOOKS_FOR_RECORD;
+    budget.spend(OrderScan.LOOKS_FOR_RECORD);
     return new Element(id, reader.record(count.collection().element(id), count.count())).live(count.deleted(), 0)
         .filter(it -> OrderIndex.order(count.type(), id, it.content()).equals(order)).isPresent();
   }

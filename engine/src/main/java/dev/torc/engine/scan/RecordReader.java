@@ -30,6 +30,7 @@ final class RecordReader {
 
   /** What was read from the disk only to be omitted. */
   private long omittedBytes;
+  private long allowedDeleted;
 
   /** For counts and indexes, which need no value. */
   RecordReader(RecordCache cache, Tables tables) {
@@ -51,6 +52,15 @@ final class RecordReader {
   /** Whether the disk has all that the counts have. That holds for the steps that read. */
   boolean isBetweenCommits() {
     return isBetweenCommits;
+  }
+
+  /** Each further cursor of the step may pass so many deleted entries beyond its budget. */
+  void allowDeleted(long entries) {
+    allowedDeleted = entries;
+  }
+
+  long allowedDeleted() {
+    return allowedDeleted;
   }
 
   int aboveBytes() {

@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.slot.SlotBook;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
@@ -34,31 +35,26 @@ final class SlotListing {
     var wanted = listing.wanted();
     int maxBytes = Math.clamp(listing.maxBytes(), 1, MAX_BYTES);
     long bytes = 0;
-    int keys = 0;
-    ScanPoint last = null;
-    try (var all = tables.keys(Table.RECORDS, wanted.end())) {
+    var budget = new Budget(MAX_KEYS);
+    try (var all = tables.keys(Table.RECORDS, wanted.end(), budget)) {
       all.seek(wanted.first());
-      while (all.isValid()) {
+      while (all.isValid() && !(budget.isSpent() && listing.cutsAt(bytes))) {
         var here = all.point();
-        if ((bytes >= maxBytes || keys >= MAX_KEYS) && (!here.equals(last) || listing.cutsAt(bytes))) {
-          return here;
-        }
-        last = here;
         if (wanted.contains(here)) {
           var key = all.key();
           if (!listing.hasPassed(key)) {
             var value = all.value();
             into.add(new SlotAnswer.Kept(key, Bytes.of(value)));
             bytes += HEAD + key.bytes().size() + value.length;
-            keys++;
+            budget.endIf(bytes >= maxBytes);
           }
           all.next();
         } else {
-          keys += KEYS_FOR_SEEK;
+          budget.spend(KEYS_FOR_SEEK);
           all.seek(wanted.ceiling(here));
         }
       }
-      return ScanPoint.END;
+      return all.point();
     }
   }
 }

@@ -3,8 +3,8 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.KeyCursor;
-import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.collection.ValueType;
 import org.rocksdb.RocksDBException;
@@ -38,8 +38,9 @@ public final class Summarizing {
     if (!counts.isStored() || tables.summarized().isDone(shard) || database.refusalOfAll() != null) {
       return false;
     }
-    try (var records = tables.others(Table.RECORDS, ScanPoint.END); var batch = new WriteBatch()) {
-      var reached = read(records, looks, tables, batch);
+    var budget = new Budget(looks);
+    try (var records = tables.others(ScanPoint.END, budget); var batch = new WriteBatch()) {
+      var reached = read(records, budget, tables, batch);
       if (batch.count() > 0) {
         database.write(tables, batch, false);
       }
@@ -52,17 +53,12 @@ public final class Summarizing {
   }
 
   /** Returns where the next turn begins. */
-  private ScanPoint read(KeyCursor records, int looks, Tables tables, WriteBatch batch) throws RocksDBException {
+  private ScanPoint read(KeyCursor records, Budget budget, Tables tables, WriteBatch batch) throws RocksDBException {
     int shards = database.config().shards();
     CollectionCount count = null;
-    ScanPoint last = null;
     records.seek(next);
-    for (int left = looks; records.isValid(); left--) {
+    while (records.isValid()) {
       var key = records.key();
-      if (left <= 0 && !records.point().equals(last)) {
-        return records.point();
-      }
-      last = records.point();
       if (key.slot() % shards != shard) {
         records.seek(new ScanPoint(Math.min(Slot.COUNT, key.slot() + Math.floorMod(shard - key.slot(), shards)), 0));
         continue;
@@ -72,11 +68,11 @@ public final class Summarizing {
         var reader = new RecordReader(cache, tables);
         var root = reader.record(key.collection(), Long.MAX_VALUE);
         count = counts.of(key.collection(), type, root.deleted(0), CollectionCounts.LOOKS_BESIDE_WRITE, reader);
-        left -= (int) Math.min(count.count(), CollectionCounts.LOOKS_BESIDE_WRITE);
+        budget.spend(Math.min(count.count(), CollectionCounts.LOOKS_BESIDE_WRITE));
       }
       OtherKeys.write(tables, batch, key, true);
       records.next();
     }
-    return ScanPoint.END;
+    return records.point();
   }
 }

@@ -7,6 +7,7 @@ import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.engine.table.Budget;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.ValueType;
@@ -37,16 +38,12 @@ final class TrimmedEntries {
   static Optional<List<Bytes>> follow(CollectionCount count, VersionVector deleted, int most, RecordReader reader)
       throws RocksDBException {
     var passed = new ArrayList<Passed>();
-    Bytes unread = null;
+    Bytes unread;
     Bytes kept = StreamEntry.NAMES_END;
     count.onFollowed(count.deleted(), false);
-    try (var cursor = OrderCursor.of(count, Bytes.EMPTY, StreamEntry.NAMES_END, false, reader)) {
-      for (int looks = 0; cursor.next(); looks++) {
+    try (var cursor = OrderCursor.of(count, Bytes.EMPTY, StreamEntry.NAMES_END, false, new Budget(most), reader)) {
+      while (cursor.next()) {
         var order = cursor.order();
-        if (looks >= most) {
-          unread = order;
-          break;
-        }
         var record = record(cursor, count, order, reader);
         var live = new Element(id(order), record).live(count.deleted(), 0).map(Sibling::dot);
         if (live.isPresent() && live.get().actor() != Dot.ENTRIES) {
@@ -57,6 +54,7 @@ final class TrimmedEntries {
         }
         live.ifPresent(dot -> passed.add(new Passed(order, record)));
       }
+      unread = cursor.rest().orElse(null);
     }
     var reached = count.deleted();
     for (var entry : passed) {
@@ -68,22 +66,6 @@ final class TrimmedEntries {
     }
     count.onFollowed(unread == null ? deleted : reached, unread != null);
     return Optional.of(passed.stream().map(entry -> id(entry.order)).toList());
-  }
-
-  /** The ids of the next trimmed entries that are still stored. Each is returned once. */
-  static List<Bytes> stored(CollectionCount count, int most, RecordReader reader) throws RocksDBException {
-    var ids = new ArrayList<Bytes>();
-    try (var cursor = OrderCursor.ofIndex(count, count.droppedTo(), StreamEntry.NAMES_END, reader)) {
-      while (ids.size() < most && cursor.next()) {
-        var order = cursor.order();
-        if (new Element(id(order), record(cursor, count, order, reader)).live(count.deleted(), 0).isPresent()) {
-          break;
-        }
-        ids.add(id(order));
-        count.onDropped(order);
-      }
-    }
-    return ids;
   }
 
   /** The record of the entry, or one with the same dot if the index has it. */

@@ -3,7 +3,6 @@ package dev.torc.engine.store;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
-import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -73,7 +72,7 @@ final class CollectionCommit {
       }
       counts.onElement(root.id, deleted, element.id, element.before, element.now, tables, batch);
       if (counts.isStored() && Purge.hasDeleted(deleted, element.now.version()) && element.now.isDroppedBy(root.now)) {
-        Visit.ofAll(root.id, element.id).planSoon(expiry, context.now());
+        expiry.visits().planSoon(Visit.ofAll(root.id, element.id), context.now());
       }
     }
     counts.write(tables, batch);
@@ -98,17 +97,14 @@ final class CollectionCommit {
 
   private void onDeleted(Entry<Key, StoredRecord> root, ValueType type, Tables tables,
       WorkingSet<Key, StoredRecord> records) throws RocksDBException {
-    var deleted = root.now.deleted(0);
-    var few = type == ValueType.STREAM && CollectionState.isTrimming(root.before.deleted(0), deleted)
-        ? counts.trim(root.id, deleted, tables)
-        : counts.few(root.id, type, root.before, tables);
-    if (few.isEmpty() || !drop(root.id, few.get(), root.now, tables, records)) {
-      new Visit(root.id, type, 0).planNow(expiry, context.now());
+    var removed = counts.removed(root.id, type, root.before.deleted(0), root.now.deleted(0), tables);
+    if (!drop(root.id, removed.ids(), root.now, tables, records) || !removed.areAll()) {
+      expiry.visits().planNow(removed.visit(), context.now());
     }
   }
 
   /** Drops those of the elements that the root has deleted. False if the run has no room for all. */
-  static boolean drop(Key collection, List<Bytes> ids, StoredRecord root, Tables tables,
+  private static boolean drop(Key collection, List<Bytes> ids, StoredRecord root, Tables tables,
       WorkingSet<Key, StoredRecord> records) throws RocksDBException {
     for (var id : ids) {
       if (!records.hasRoom()) {
@@ -120,7 +116,7 @@ final class CollectionCommit {
     return true;
   }
 
-  private static Entry<Key, StoredRecord> read(Key key, Tables tables, WorkingSet<Key, StoredRecord> records)
+  static Entry<Key, StoredRecord> read(Key key, Tables tables, WorkingSet<Key, StoredRecord> records)
       throws RocksDBException {
     var entry = records.get(key, WorkingSet.ANY_OUTLINE, tables);
     if (entry.trouble != null) {

@@ -11,12 +11,10 @@ import dev.torc.engine.scan.ElementScan;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Visit;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.Tables;
-import dev.torc.protocol.Bytes;
-import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
@@ -31,6 +29,8 @@ final class ExpiryRun {
   private static final int ELEMENTS_FOR_VALUE = 8;
   /** What a visit costs before its first element, in elements. */
   private static final int ELEMENTS_FOR_VISIT = 8;
+  /** A record that cannot be read waits so long, behind the other entries. */
+  private static final long UNREADABLE_MILLIS = 2_000;
 
   private final ExpiryIndex expiry;
   private final CollectionCounts collections;
@@ -38,7 +38,9 @@ final class ExpiryRun {
   private final StoreMeters meters;
   /** The keys that wait for a batch, with the time of their expiry. */
   private final Map<Key, Long> overdue = new LinkedHashMap<>();
-  private int elementsLeft;
+  private int elements;
+  /** Of all visits of the sweep. */
+  private Budget budget;
 
   ExpiryRun(ExpiryIndex expiry, CollectionCounts collections, StepRun run, StoreMeters meters) {
     this.expiry = expiry;
@@ -51,28 +53,29 @@ final class ExpiryRun {
   int sweep(Tables tables, int limit, Moment now, ExpiryListener listener) throws RocksDBException {
     var due = expiry.takeDue(tables, limit, now.wallMillis());
     if (due.isEmpty()) {
-      return 0;
+      return expiry.isDue(now.wallMillis()) ? limit : 0;
     }
     run.clear();
     overdue.clear();
-    elementsLeft = (int) Math.min(Integer.MAX_VALUE, (long) ELEMENTS_FOR_VALUE * limit);
+    elements = (int) Math.min(Integer.MAX_VALUE, (long) ELEMENTS_FOR_VALUE * limit);
+    budget = ElementScan.budget(elements);
     var done = new ArrayList<ExpiryIndex.Due>(due.size());
     for (var entry : due) {
-      var visit = Visit.of(entry.key());
-      if (visit.isPresent() ? visit(visit.get(), now, tables) : expire(entry, now.wallMillis(), tables)) {
+      var visit = Visit.of(entry);
+      if (visit.isPresent() ? visit(visit.get(), entry, now, tables) : expire(entry, now.wallMillis(), tables)) {
         done.add(entry);
       } else {
         expiry.giveBack(entry);
       }
     }
-    boolean hasRoom = run.records().hasRoom();
+    boolean isCutShort = budget.isSpent() || !run.records().hasRoom();
     if (!run.commit(tables, done)) {
       expiry.forget();
       return 0;
     }
     report(now.wallMillis(), listener);
     run.records().keepHot();
-    return elementsLeft <= 0 || !hasRoom ? limit : due.size();
+    return isCutShort || (done.size() == due.size() && expiry.isDue(now.wallMillis())) ? limit : due.size();
   }
 
   /** False if the key is left to the next sweep. */
@@ -82,8 +85,12 @@ final class ExpiryRun {
     var root = record != null && key.isElement()
         ? run.records().get(key.collection(), WorkingSet.ANY_OUTLINE, tables)
         : record;
-    if (record == null || record.now == null || root.now == null) {
+    if (record == null) {
       return false;
+    }
+    if (record.now == null || root.now == null) {
+      expiry.plan(key, wallMillis + UNREADABLE_MILLIS);
+      return true;
     }
     if (!key.isElement()) {
       record.now = record.now.collapseExpiredStrings(wallMillis);
@@ -109,50 +116,38 @@ final class ExpiryRun {
     };
   }
 
-  /** False if the visit is left to the next sweep. */
-  private boolean visit(Visit visit, Moment now, Tables tables) throws RocksDBException {
-    var records = run.records();
-    var root = elementsLeft > 0 && records.hasRoom()
-        ? records.get(visit.collection(), WorkingSet.ANY_OUTLINE, tables).now
-        : null;
-    if (root == null) {
+  /** False if the visit is left to the next sweep. Its rest waits behind all entries that are due now. */
+  private boolean visit(Visit stored, ExpiryIndex.Due entry, Moment now, Tables tables) throws RocksDBException {
+    if (budget.isSpent() || !run.records().hasRoom()) {
       return false;
     }
-    int looks = elementsLeft;
-    elementsLeft -= ELEMENTS_FOR_VISIT;
-    if (!collections.count(visit.collection(), visit.type(), root, looks, tables)) {
-      elementsLeft = 0;
-      visit.planNow(expiry, now);
-    } else if (visit.type() == ValueType.STREAM && dropsTrimmed(visit.collection(), root, looks, tables)) {
-      visit.planNow(expiry, now);
-    } else if (collections.hasUnseenValues(visit.collection(), visit.type(), tables)) {
-      int last = ElementScan.walk(visit.collection(), visit.type(), visit.fromPlace(), looks, tables,
-          (key, element) -> {
-            elementsLeft--;
-            if (element.record().isDroppedBy(root)) {
-              records.getKnown(key, element.record()).now = StoredRecord.EMPTY;
-            }
-            return true;
-          });
-      if (last < Key.LAST_PLACE) {
-        elementsLeft = 0;
-        new Visit(visit.collection(), visit.type(), last + 1).planNow(expiry, now);
+    var root = run.records().get(stored.collection(), WorkingSet.ANY_OUTLINE, tables).now;
+    var visit = expiry.visits().take(stored, entry.atMillis());
+    if (visit.isPresent() && root == null) {
+      expiry.visits().planSoon(visit.get(), now);
+    } else if (visit.isPresent()) {
+      var rest = collections.visit(visit.get(), root, elements, budget,
+          (element, record) -> drop(element, record, root, tables), tables);
+      budget.spend(ELEMENTS_FOR_VISIT);
+      if (rest.isPresent() && visit.get().isRepeated() && rest.get().equals(stored.anew())) {
+        expiry.visits().planSoon(rest.get(), now);
+      } else if (rest.isPresent()) {
+        expiry.visits().planNow(rest.get(), now);
       }
     }
     return true;
   }
 
-  /**
-   * The index has them, so the other entries of a long stream are not read. False if it has none. A walk finds those
-   * for which the run had no room.
-   */
-  private boolean dropsTrimmed(Key stream, StoredRecord root, int looks, Tables tables) throws RocksDBException {
-    var ids = collections.hasUnseenValues(stream, ValueType.STREAM, tables)
-        ? collections.trimmed(stream, looks, tables)
-        : List.<Bytes>of();
-    CollectionCommit.drop(stream, ids, root, tables, run.records());
-    elementsLeft = ids.isEmpty() ? elementsLeft : 0;
-    return !ids.isEmpty();
+  private boolean drop(Key key, StoredRecord known, StoredRecord root, Tables tables) throws RocksDBException {
+    if (known != null && !known.isDroppedBy(root)) {
+      return false;
+    }
+    var records = run.records();
+    var element = known == null ? CollectionCommit.read(key, tables, records) : records.getKnown(key, known);
+    budget.endIf(!records.hasRoom());
+    boolean isDropped = element.now.isDroppedBy(root);
+    element.now = isDropped ? StoredRecord.EMPTY : element.now;
+    return isDropped;
   }
 
   private void report(long wallMillis, ExpiryListener listener) {

@@ -30,9 +30,10 @@ final class HintCommit {
     begunMillis = Long.MAX_VALUE;
     for (var hint : values.hints.all()) {
       if (hint.isChanged()) {
-        write(tables, batch, hint, values.missedMillis.getOrDefault(hint.id.owner(), 0L));
+        write(tables, batch, hint);
       }
     }
+    values.missedMillis.forEach((owner, millis) -> changed.put(owner, part(tables, owner).plus(0, 0, millis)));
     for (var part : changed.entrySet()) {
       tables.put(batch, Table.META, HintTally.key(shard, part.getKey()), part.getValue().toBytes());
     }
@@ -46,8 +47,7 @@ final class HintCommit {
     }
   }
 
-  private void write(Tables tables, WriteBatch batch, Entry<HintId, Hint> hint, long missedMillis)
-      throws RocksDBException {
+  private void write(Tables tables, WriteBatch batch, Entry<HintId, Hint> hint) throws RocksDBException {
     var owner = hint.id.owner();
     var key = HintKey.of(owner, hint.id.key());
     long bytesBefore = hint.before.isNone() ? 0 : key.length + hint.bytesBefore;
@@ -68,8 +68,11 @@ final class HintCommit {
       }
     }
     int more = (hint.now.isNone() ? 0 : 1) - (hint.before.isNone() ? 0 : 1);
+    changed.put(owner, part(tables, owner).plus(more, bytes - bytesBefore, 0));
+  }
+
+  private HintTally.Part part(Tables tables, NodeId owner) {
     var part = changed.get(owner);
-    changed.put(owner, (part == null ? tables.hints().part(shard, owner) : part)
-        .plus(more, bytes - bytesBefore, missedMillis));
+    return part == null ? tables.hints().part(shard, owner) : part;
   }
 }

@@ -12,7 +12,8 @@ import java.util.Arrays;
  *
  * <p>
  * A slot has a filter once all its records are known: it was empty, or {@link SlotRebuild} has read it. The bits of
- * deleted records stay until the next reading. A filter that is too full excludes nothing, and the disk is read.
+ * deleted records stay until the next reading, which is due when they are many. A filter that is too full excludes
+ * nothing, and the disk is read.
  */
 final class RecordFilter {
   /** With so many bits for each record, the filter excludes about 19 of 20 absent ones. */
@@ -22,9 +23,13 @@ final class RecordFilter {
 
   /** Null for a slot without a filter. Both bits of a record are in one word. */
   private final long[][] bySlot = new long[Slot.COUNT][];
+  /** The records that each slot has had since its last reading, and those of them that it has lost. */
+  private final int[] added = new int[Slot.COUNT];
+  private final int[] removed = new int[Slot.COUNT];
   private final int words;
   /** The next filter of the slot that is being read. */
   private long[] next = OF_EMPTY_SLOT;
+  private int nextRecords;
   private int reading = NO_SLOT;
 
   /** @param slotBytes the memory for each slot; 0 for no filters */
@@ -48,6 +53,16 @@ final class RecordFilter {
     bySlot[slot] = words > 0 ? OF_EMPTY_SLOT : null;
   }
 
+  /** Whether deleted records fill much of the filter, and the others would fit. */
+  boolean isStale(int slot) {
+    long capacity = capacity() / Slot.COUNT;
+    return covers(slot) && removed[slot] > capacity / 2 && added[slot] - removed[slot] < capacity;
+  }
+
+  void onRemoved(Key key) {
+    removed[key.slot()]++;
+  }
+
   boolean covers(int slot) {
     return bySlot[slot] != null;
   }
@@ -67,6 +82,7 @@ final class RecordFilter {
     if (bySlot[key.slot()] != null) {
       bySlot[key.slot()] = with(bySlot[key.slot()], key);
     }
+    added[key.slot()]++;
     onRead(key);
   }
 
@@ -74,11 +90,13 @@ final class RecordFilter {
   void beginReading(int slot) {
     reading = words > 0 ? slot : NO_SLOT;
     next = OF_EMPTY_SLOT;
+    nextRecords = 0;
   }
 
   void onRead(Key key) {
     if (key.slot() == reading) {
       next = with(next, key);
+      nextRecords++;
     }
   }
 
@@ -86,6 +104,8 @@ final class RecordFilter {
   void onWhollyRead(int slot) {
     if (slot == reading) {
       bySlot[slot] = next;
+      added[slot] = nextRecords;
+      removed[slot] = 0;
       reading = NO_SLOT;
     }
   }

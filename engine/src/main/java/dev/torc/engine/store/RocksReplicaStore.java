@@ -83,6 +83,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final ExpiryRun sweeps;
   private Moment now = new Moment(0, 0);
   private int opening;
+  private volatile long firstSweptMillis = Long.MAX_VALUE;
   /** Those that the present steps use. */
   private Tables current;
 
@@ -268,6 +269,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   @Override
   public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
     expiry.allowDelay(!listener.isAwaited());
+    firstSweptMillis = expiry.firstMillis() > 0 ? expiry.firstMillis() : Math.min(firstSweptMillis, at.wallMillis());
     if (!at.isConfirmed() || !expiry.isDue(at.wallMillis()) || database.refusalOfAll() != null) {
       return 0;
     }
@@ -311,9 +313,14 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     slots.beginCheck();
   }
 
-  /** Whether the slots have no {@link RecordFilter}, and so few keys that one would be useful. */
-  public boolean wantsFilters() {
-    return slots.wantsFilters();
+  /** Starts to read the slots whose {@link RecordFilter} is missing or stale. */
+  public void renewFilters() {
+    slots.renewFilters();
+  }
+
+  /** At the last sweep, no entry of the index of expiries was earlier. Any thread may call it. */
+  public long firstSweptMillis() {
+    return firstSweptMillis;
   }
 
   @Override
@@ -358,7 +365,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   @Override
   public boolean hasElements(Key key) {
     try {
-      return run.changesElementsOf(key) || ElementScan.any(key, current);
+      return run.changesElementsOf(key) || ElementScan.any(key, current, collections);
     } catch (RocksDBException unread) {
       database.damage().note("the elements of a key", unread);
       return true;

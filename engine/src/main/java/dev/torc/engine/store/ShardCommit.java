@@ -171,8 +171,8 @@ final class ShardCommit {
     record.onEncoded(bytes);
     records.add(batch, key, bytes, mayWait);
     StoredOutlines.write(tables, batch, key, record.before, record.now, database.format());
-    if (bytes != null && !(collections.isStored() && expiry.isPutOff(record.before, record.now, context))) {
-      expiry.write(tables, batch, record.id, key, record.now);
+    if (!(collections.isStored() && expiry.isPutOff(record.before, record.now, context))) {
+      expiry.write(tables, batch, record.id, key, record.before, record.now, context.now().wallMillis());
     }
   }
 

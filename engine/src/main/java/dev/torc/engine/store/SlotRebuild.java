@@ -16,10 +16,12 @@ import dev.torc.engine.slot.SlotExpiries;
 import dev.torc.engine.slot.SlotFigures;
 import dev.torc.engine.slot.SlotFindings;
 import dev.torc.engine.slot.SlotKnowledge;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.KeyCursor;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.MalformedException;
+import java.util.function.IntPredicate;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -37,6 +39,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class SlotRebuild {
   private static final long BYTES = 4 << 20;
+  private static final IntPredicate NONE = slot -> false;
 
   private final SlotKnowledge known;
   private final SlotCounts counts;
@@ -49,7 +52,8 @@ public final class SlotRebuild {
   private final SlotFigures soFar = new SlotFigures();
   private ReplicaCounts partition;
   private ScanPoint next;
-  private boolean checks;
+  /** The slots that are read although their figures are known. */
+  private IntPredicate checked = NONE;
 
   SlotRebuild(SlotKnowledge slots, SlotFindings findings, RecordFilter filter, int shard, int shards) {
     this.filter = filter;
@@ -70,19 +74,25 @@ public final class SlotRebuild {
     for (int slot = shard; slot < Slot.COUNT && isEmpty; slot += shards) {
       filter.onEmpty(slot);
     }
-    restart(false);
+    restart(NONE);
   }
 
   /** Starts to read all slots, unless a reading is in progress. */
   public void beginCheck() {
-    skipKnown();
-    if (isDone()) {
-      restart(true);
-    }
+    check(slot -> true);
   }
 
-  boolean wantsFilters() {
-    return !filter.covers(shard) && counts.sum(SlotRange.ALL) < filter.capacity();
+  /** The same for the slots whose filter is stale, or missing although it would be useful. */
+  void renewFilters() {
+    boolean areFew = !filter.covers(shard) && counts.sum(SlotRange.ALL) < filter.capacity();
+    check(slot -> filter.covers(slot) ? filter.isStale(slot) : areFew);
+  }
+
+  private void check(IntPredicate slots) {
+    skipKnown();
+    if (isDone()) {
+      restart(slots);
+    }
   }
 
   /** If keys have another N than before, all trees are built again. */
@@ -91,7 +101,7 @@ public final class SlotRebuild {
       for (int slot = shard; slot < Slot.COUNT; slot += shards) {
         forest.clear(slot);
       }
-      restart(false);
+      restart(NONE);
     }
     partition = replicas;
   }
@@ -100,6 +110,9 @@ public final class SlotRebuild {
 
   /** Called after the commit of a changed record. */
   void onChanged(Key key, StoredRecord before, StoredRecord now) {
+    if (now.isEmpty()) {
+      filter.onRemoved(key);
+    }
     int delta = valuesIn(now) - valuesIn(before);
     long difference = RecordHash.of(key, before) ^ RecordHash.of(key, now);
     int replicas = partition.of(key);
@@ -126,41 +139,24 @@ public final class SlotRebuild {
     if (isDone()) {
       return;
     }
-    try (var records = tables.keys(Table.RECORDS)) {
-      records.seek(next);
-      var budget = new Budget(looks);
-      while (!isDone() && !budget.isSpent()) {
-        if (!records.isValid()) {
-          finishSlotsBefore(Slot.COUNT);
-        } else if (records.slot() != next.slot()) {
-          finishSlotsBefore(records.slot());
-          seekOwn(records, budget);
-        } else {
-          read(records, budget);
-        }
-      }
+    var budget = new Budget(looks, BYTES);
+    try (var records = tables.keys(Table.RECORDS, ScanPoint.END, budget)) {
+      do {
+        readSlot(records);
+      } while (!isDone() && !budget.isSpent());
     } catch (RocksDBException | MalformedException unreadable) {
       passOver(unreadable);
     }
   }
 
-  /** Reads all keys of one position. */
-  private void read(KeyCursor records, Budget budget) throws RocksDBException {
-    var here = records.point();
-    var last = here;
-    while (records.isValid() && records.point().equals(here)) {
-      var value = records.value();
-      var key = records.key();
-      add(key, RecordCodec.decode(value));
-      budget.spend(value.length);
-      last = ScanPoint.after(key);
-      records.next();
+  private void readSlot(KeyCursor records) throws RocksDBException {
+    for (records.seek(next); records.isValid() && records.point().slot() == next.slot(); records.next()) {
+      add(records.key(), RecordCodec.decode(records.value()));
     }
-    if (last.slot() == here.slot()) {
-      next = last;
-    } else {
-      finishSlot();
+    if (records.point().slot() == next.slot()) {
+      next = records.point();
     }
+    finishSlotsBefore(records.point().slot());
   }
 
   private void add(Key key, StoredRecord record) {
@@ -173,13 +169,6 @@ public final class SlotRebuild {
   /** 0 for a record that is empty or deleted, else 1. */
   private static int valuesIn(StoredRecord record) {
     return record.siblings().isEmpty() || record.ranked().getLast().content().isTombstone() ? 0 : 1;
-  }
-
-  private void seekOwn(KeyCursor records, Budget budget) throws RocksDBException {
-    if (!isDone() && records.slot() < next.slot()) {
-      records.seek(next);
-      budget.spend(0);
-    }
   }
 
   private void passOver(Exception unreadable) {
@@ -214,7 +203,7 @@ public final class SlotRebuild {
   }
 
   private void skipKnown() {
-    while (!checks && !isDone() && isKnown(next.slot())) {
+    while (!isDone() && next.position() == 0 && isKnown(next.slot()) && !checked.test(next.slot())) {
       advance();
     }
   }
@@ -228,29 +217,12 @@ public final class SlotRebuild {
     next = following >= Slot.COUNT ? ScanPoint.END : new ScanPoint(following, 0);
     soFar.clear();
     filter.beginReading(following);
-    checks &= !next.isEnd();
   }
 
-  private void restart(boolean everything) {
+  private void restart(IntPredicate slots) {
     next = new ScanPoint(shard, 0);
-    checks = everything;
+    checked = slots;
     soFar.clear();
     filter.beginReading(shard);
-  }
-
-  private static final class Budget {
-    private int looks;
-    private long bytes = BYTES;
-
-    private Budget(int looks) {
-      this.looks = looks;
-    }
-
-    void spend(int valueBytes) {
-      looks--;
-      bytes -= valueBytes;
-    }
-
-    boolean isSpent() { return looks <= 0 || bytes <= 0; }
   }
 }

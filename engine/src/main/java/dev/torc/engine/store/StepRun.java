@@ -30,6 +30,7 @@ import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.store.WorkingSets.HintId;
+import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
@@ -178,17 +179,18 @@ public final class StepRun {
     if (unknown < READS_FOR_ITERATOR) {
       return;
     }
-    try (var held = tables.keys(Table.RECORDS, ScanPoint.after(merges.getLast().key()))) {
+    var budget = new Budget((long) READS_FOR_ITERATOR * merges.size());
+    try (var held = tables.keys(Table.RECORDS, ScanPoint.after(merges.getLast().key()), budget)) {
       held.seek(ScanPoint.of(merges.getFirst().key()));
       for (var merge : merges) {
         var key = merge.key();
-        if (held.isValid() && held.position() < key.position()) {
+        if (held.isValid() && held.point().position() < key.position()) {
           held.next();
         }
-        if (held.isValid() && held.position() < key.position()) {
+        if (held.isValid()) {
           held.seek(ScanPoint.of(key));
         }
-        if (!held.isValid() || held.position() > key.position()) {
+        if (held.point().isBehind(key)) {
           values.records.getKnown(key, StoredRecord.EMPTY);
         }
       }
@@ -410,6 +412,12 @@ public final class StepRun {
   }
 
   private StoreAnswer perform(HintStep.OnKey step, Tables tables, Cause refused) {
+    if (step instanceof HintStep.Keep keep && database.onlyNotes(keep, tables)
+        && perform(keep.merge(), tables, refused) instanceof StoreAnswer.Merged merged) {
+      values.missedMillis.put(keep.owner(), context.now().wallMillis());
+      changed = true;
+      return merged;
+    }
     var ids = step.elements();
     long bytes = 0;
     for (var owner : step.owners()) {

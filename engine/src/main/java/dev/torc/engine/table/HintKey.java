@@ -24,6 +24,11 @@ public final class HintKey {
     return ByteBuffer.allocate(OWNER_BYTES).putLong(owner.value()).array();
   }
 
+  /** Sorts behind all hints of the owner, because no {@link DiskKey} begins with this byte. */
+  public static byte[] behind(NodeId owner) {
+    return ByteBuffer.allocate(OWNER_BYTES + 1).putLong(owner.value()).put((byte) -1).array();
+  }
+
   public static byte[] aged(long sinceMillis, byte[] hintKey) {
     return ByteBuffer.allocate(AGE_BYTES + hintKey.length).putLong(sinceMillis).put(hintKey).array();
   }

@@ -42,6 +42,8 @@ public final class HintTally {
   }
 
   private final TreeMap<Place, Part> parts = new TreeMap<>();
+  /** Null after a change. */
+  private List<Owed> owners;
   /** No existing hint began before this time. */
   private long oldestMillis = Long.MIN_VALUE;
   /** The earliest begin of the hints that were written since the last search started. */
@@ -78,16 +80,22 @@ public final class HintTally {
 
   public synchronized void put(int shard, NodeId owner, Part part) {
     parts.put(new Place(shard, owner), part);
+    owners = null;
   }
 
   public synchronized List<Owed> owners() {
+    owners = owners == null ? sumOwners() : owners;
+    return owners;
+  }
+
+  private List<Owed> sumOwners() {
     var owed = new ArrayList<Owed>();
     sums().forEach((owner, sum) -> {
       if (sum.hints() != 0) {
         owed.add(new Owed(owner, sum.hints(), sum.bytes()));
       }
     });
-    return owed;
+    return List.copyOf(owed);
   }
 
   public synchronized List<Missed> missed() {
@@ -110,6 +118,7 @@ public final class HintTally {
   /** Replaces all counts by those on disk. */
   public synchronized void load(Tables tables) throws RocksDBException {
     parts.clear();
+    owners = null;
     try (var all = tables.iterate(Table.META)) {
       for (all.seek(MetaKey.HINTS.bytes()); all.isValid() && MetaKey.startsWith(all.key(), MetaKey.HINTS.bytes()); all
           .next()) {

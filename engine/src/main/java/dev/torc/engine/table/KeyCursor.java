@@ -1,64 +1,98 @@
 package dev.torc.engine.table;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import java.util.ArrayList;
 import java.util.List;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Slice;
 
 /**
- * Reads the entries of a table by slot and position. The table's keys are {@link DiskKey}s, so those of database 0 are
+ * Reads one page of a table by slot and position. The table's keys are {@link DiskKey}s, so those of database 0 are
  * apart from all others. The cursor merges both groups. While a node has only keys of database 0, it reads one group.
+ *
+ * <p>
+ * When its {@link Budget} is spent, it stops before the next position, because no page could begin within one. It is
+ * then not valid, and the next page begins at {@link #point}. That lies behind the first seek.
  */
 public final class KeyCursor implements AutoCloseable {
+  private static final long END = ScanPoint.END.number();
+
   /** One or two. */
   private final List<Group> groups = new ArrayList<>(2);
   private final Journal.Values values;
+  private final Budget budget;
   private Group current;
+  /** The place of the last entry or of the first seek; negative before that. */
+  private long begunPlace = -1;
+  private boolean isValid;
 
   /**
    * @param end no entry from this point on is read
    * @param withFirst whether keys of database 0 are read
    * @param withOthers whether all other keys are read
-   * @param maxPassed a move fails as incomplete after so many deleted or overwritten entries; 0 for no limit
    */
-  KeyCursor(Tables tables, Table table, ScanPoint end, boolean withFirst, boolean withOthers, int maxPassed) {
+  KeyCursor(Tables tables, Table table, ScanPoint end, boolean withFirst, boolean withOthers, Budget budget) {
+    this.budget = budget;
     values = tables.journal().values(table);
     if (withFirst) {
-      groups.add(new Group(tables, table, end, false, maxPassed));
+      groups.add(new Group(tables, table, end, false));
     }
     if (withOthers) {
-      groups.add(new Group(tables, table, end, true, maxPassed));
+      groups.add(new Group(tables, table, end, true));
     }
     current = groups.getFirst();
   }
 
+  /** Moves forwards only. */
   public void seek(ScanPoint point) throws RocksDBException {
+    begunPlace = begunPlace < 0 ? point.number() : begunPlace;
     for (var group : groups) {
-      group.seek(point);
+      if (group.place < point.number()) {
+        group.entries.seek(DiskKey.of(point, group.isOutside));
+        group.read();
+      }
     }
-    choose();
+    settle();
   }
 
   public void next() throws RocksDBException {
-    current.next();
-    choose();
+    current.entries.next();
+    current.read();
+    settle();
   }
 
-  public boolean isValid() { return current.key != null; }
-
-  public int slot() {
-    return DiskKey.slot(current.key, 0);
+  /** Handles the entry of a valid cursor, and moves on. */
+  public interface Step {
+    void take() throws RocksDBException;
   }
 
-  public long position() {
-    return DiskKey.position(current.key, 0);
+  /** Reads ascending ranges of slots from a point on. Returns where the next page begins. */
+  public ScanPoint read(List<SlotRange> ranges, ScanPoint from, Step step) throws RocksDBException {
+    for (var range : ranges) {
+      if (range.to() < from.slot()) {
+        continue;
+      }
+      var start = range.from() > from.slot() ? new ScanPoint(range.from(), 0) : from;
+      if (begunPlace >= 0 && budget.isSpent() && current.place < start.number()) {
+        return start;
+      }
+      seek(start);
+      while (isValid && point().slot() <= range.to()) {
+        step.take();
+      }
+      if (point().slot() <= range.to()) {
+        return point();
+      }
+    }
+    return ScanPoint.END;
   }
 
+  public boolean isValid() { return isValid; }
+
+  /** No entry lies between the last move and this point. It is {@link ScanPoint#END} if none is left. */
   public ScanPoint point() {
-    return new ScanPoint(slot(), position());
+    return ScanPoint.ofNumber(current.place);
   }
 
   public Key key() {
@@ -71,61 +105,43 @@ public final class KeyCursor implements AutoCloseable {
 
   @Override
   public void close() {
-    groups.forEach(Group::close);
+    groups.reversed().forEach(group -> group.entries.close());
   }
 
-  /** If both groups have a key at the same place, the one in database 0 comes first. */
-  private void choose() {
-    current = groups.getFirst();
-    if (groups.size() > 1 && groups.getLast().isBefore(current)) {
-      current = groups.getLast();
+  /**
+   * A group passes its deleted entries only when the other one has reached them. If both groups have a key at the same
+   * place, the one in database 0 comes first.
+   */
+  private void settle() throws RocksDBException {
+    while (true) {
+      current = groups.getLast().place < groups.getFirst().place ? groups.getLast() : groups.getFirst();
+      isValid = current.place < END && (current.place == begunPlace || !budget.isSpent());
+      if (!isValid || !current.entries.isPaused()) {
+        begunPlace = isValid ? current.place : begunPlace;
+        return;
+      }
+      current.entries.resume();
+      current.read();
     }
   }
 
   /** The keys of database 0, or all others. */
-  private static final class Group {
+  private final class Group {
     private final boolean isOutside;
-    private final Slice end;
-    private final ReadOptions options;
     private final TableCursor entries;
-    /** Null behind the last entry. */
     private byte[] key;
+    /** Slot and position as one number; negative before the first seek. */
+    private long place = -1;
 
-    private Group(Tables tables, Table table, ScanPoint end, boolean isOutside, int maxPassed) {
+    private Group(Tables tables, Table table, ScanPoint end, boolean isOutside) {
       this.isOutside = isOutside;
-      this.end = new Slice(DiskKey.of(end, isOutside));
-      this.options = new ReadOptions().setVerifyChecksums(true).setFillCache(false).setIterateUpperBound(this.end)
-          .setMaxSkippableInternalKeys(maxPassed);
-      this.entries = tables.iterate(table, options);
-    }
-
-    private void seek(ScanPoint point) throws RocksDBException {
-      entries.seek(DiskKey.of(point, isOutside));
-      read();
-    }
-
-    private void next() throws RocksDBException {
-      entries.next();
-      read();
+      this.entries = tables.iterate(
+          new RowRange(table, DiskKey.of(ScanPoint.START, isOutside), DiskKey.of(end, isOutside)), budget, true);
     }
 
     private void read() {
-      key = entries.isValid() ? entries.key() : null;
-    }
-
-    private boolean isBefore(Group other) {
-      return key != null && (other.key == null || place() < other.place());
-    }
-
-    /** Slot and position as one number. */
-    private long place() {
-      return (long) DiskKey.slot(key, 0) << 48 | DiskKey.position(key, 0);
-    }
-
-    private void close() {
-      entries.close();
-      options.close();
-      end.close();
+      key = entries.isValid() || entries.isPaused() ? entries.key() : null;
+      place = key == null ? END : new ScanPoint(DiskKey.slot(key, 0), DiskKey.position(key, 0)).number();
     }
   }
 }

@@ -65,6 +65,11 @@ public enum Table {
         || this == OUTLINES;
   }
 
+  /** Whether the blocks that a cursor reads enter the cache, because the next one probably begins in them. */
+  boolean isReadAgainSoon() {
+    return this == ORDER || this == EXPIRY;
+  }
+
   public byte[] familyName() {
     return familyName;
   }

@@ -17,12 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.PerfContext;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -62,6 +62,8 @@ public final class Tables implements AutoCloseable {
   /** The number of writes without a sync of their own, and how many of them are known to be on disk. */
   private final AtomicLong unsyncedWrites = new AtomicLong();
   private final AtomicLong onDisk = new AtomicLong();
+  /** By the ordinal of the table. */
+  private final List<Waste> wastes = Stream.generate(Waste::new).limit(Table.values().length).toList();
   private final HintTally hints = new HintTally();
   private final Watermarks watermarks = new Watermarks();
   private final Map<Table, BlobCleaning> cleanings = new EnumMap<>(Table.class);
@@ -264,14 +266,18 @@ public final class Tables implements AutoCloseable {
     return found == null ? absent : ByteBuffer.wrap(found).getLong();
   }
 
-  /** The caller closes the iterator before this object. */
+  /** A cursor without a bound, for work that no request waits for. The caller closes it before this object. */
   public TableCursor iterate(Table table) {
-    return iterate(table, scans);
+    return new TableCursor(db, handle(table), scans);
   }
 
-  /** As {@link #iterate(Table)}, with options that the caller closes after the iterator. */
-  public TableCursor iterate(Table table, ReadOptions options) {
-    return new TableCursor(db, handle(table), options);
+  /** The caller closes the cursor before this object, on the same thread. */
+  public TableCursor iterate(RowRange range, Budget budget) {
+    return iterate(range, budget, false);
+  }
+
+  TableCursor iterate(RowRange range, Budget budget, boolean isLazy) {
+    return new TableCursor(db, handle(range.table()), range, budget, wastes.get(range.table().ordinal()), isLazy);
   }
 
   /** By default RocksDB counts each comparison of keys, in a variable of the thread. This ends that for the caller. */
@@ -279,55 +285,20 @@ public final class Tables implements AutoCloseable {
     db.setPerfLevel(PerfLevel.DISABLE);
   }
 
-  /** Counts the deleted entries that the iterators of this thread pass, until it is closed. */
-  public final class PassedDeletions implements AutoCloseable {
-    private final PerfLevel level = db.getPerfLevel();
-    private final PerfContext counters;
-    private final long before;
-
-    private PassedDeletions() {
-      db.setPerfLevel(PerfLevel.ENABLE_COUNT);
-      counters = db.getPerfContext();
-      before = counters.getInternalDeleteSkippedCount();
-    }
-
-    public long count() {
-      return counters.getInternalDeleteSkippedCount() - before;
-    }
-
-    @Override
-    public void close() {
-      db.setPerfLevel(level);
-    }
+  /** A cursor up to this point, in a table whose keys are {@link DiskKey}s. The caller closes it before this object. */
+  public KeyCursor keys(Table table, ScanPoint end, Budget budget) {
+    return new KeyCursor(this, table, end, true, hasOthers, budget);
   }
 
-  public PassedDeletions countPassedDeletions() {
-    return new PassedDeletions();
+  /** As {@link #keys}, over the records outside database 0. */
+  public KeyCursor others(ScanPoint end, Budget budget) {
+    return new KeyCursor(this, Table.RECORDS, end, false, true, budget);
   }
 
-  /** A cursor over all keys of a table whose keys are {@link DiskKey}s. The caller closes it before this object. */
-  public KeyCursor keys(Table table) {
-    return keys(table, ScanPoint.END);
-  }
-
-  /** As {@link #keys(Table)}, up to this point. */
-  public KeyCursor keys(Table table, ScanPoint end) {
-    return new KeyCursor(this, table, end, true, hasOthers, 0);
-  }
-
-  boolean hasOthers() {
-    return hasOthers;
-  }
-
-  /** As {@link #keys(Table, ScanPoint)}, without the keys of database 0. */
-  public KeyCursor others(Table table, ScanPoint end) {
-    return new KeyCursor(this, table, end, false, true, 0);
-  }
-
-  /** As {@link #keys(Table)}, without keys that are only in other databases. */
-  public KeyCursor keys(Table table, Scan scan) {
-    return new KeyCursor(this, table, ScanPoint.END, scan.includes(0),
-        scan.database() != 0 && (hasOthers || !scan.includes(0)), 0);
+  /** As {@link #keys}, without the group of records that the scan does not need. */
+  public KeyCursor records(Scan scan, Budget budget) {
+    return new KeyCursor(this, Table.RECORDS, ScanPoint.END, scan.includes(0),
+        scan.database() != 0 && (hasOthers || !scan.includes(0)), budget);
   }
 
   /** Whether the database has the table. Only an optional one may be missing. */
@@ -358,6 +329,7 @@ public final class Tables implements AutoCloseable {
 
   public void delete(WriteBatch batch, Table table, byte[] key) throws RocksDBException {
     batch.delete(handle(table), key);
+    wastes.get(table.ordinal()).onDeleted();
   }
 
   /** Deletes all entries of the slot, in a table whose keys begin with it. */
@@ -461,9 +433,21 @@ public final class Tables implements AutoCloseable {
     }
   }
 
-  /** Rewrites a range of {@link Table#ORDER} without its deleted entries. */
-  public void compactOrder(byte[] from, byte[] to, CompactRangeOptions options) throws RocksDBException {
-    db.compactRange(handle(Table.ORDER), from, to, options);
+  /**
+   * Rewrites the files in which cursors have passed too many deleted entries, if there are any.
+   *
+   * @param memtableBytes of the configuration
+   */
+  public void compactWaste(long memtableBytes, CompactRangeOptions options) throws RocksDBException {
+    // Otherwise RocksDB may only move a file to the last level, with its deleted entries.
+    options.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
+    for (var table : Table.values()) {
+      var due = wastes.get(table.ordinal()).takeDue(
+          () -> Math.min(figure(table, "live-sst-files-size"), Tuning.MEMTABLES_IN_COMPACTION * memtableBytes));
+      if (due.isPresent()) {
+        db.compactRange(handle(table), due.get().from().array(), due.get().to().array(), options);
+      }
+    }
   }
 
   private void compact(byte[] from, byte[] to, CompactRangeOptions options) throws RocksDBException {
@@ -534,6 +518,11 @@ public final class Tables implements AutoCloseable {
     } catch (RocksDBException unknown) {
       return 0;
     }
+  }
+
+  /** The rate that RocksDB allows while compactions are behind; 0 if it does not slow writes. */
+  public long slowedBytesPerSecond() {
+    return sharedFigure("actual-delayed-write-rate");
   }
 
   /** The estimated number of keys in the table; 0 if RocksDB does not return it. */

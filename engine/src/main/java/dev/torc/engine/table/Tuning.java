@@ -57,6 +57,9 @@ public final class Tuning implements AutoCloseable {
    */
   private static final double CACHE_FOR_INDEXES = 0.5;
 
+  /** RocksDB renews the manifest at this size, or at six times its live part. Each backup and each start reads it. */
+  private static final long MANIFEST_BYTES = 4 * MEGABYTE;
+
   private final CompactionRoom room;
   private final LRUCache blockCache;
   private final BloomFilter bloom = new BloomFilter(BLOOM_BITS, false);
@@ -86,7 +89,7 @@ public final class Tuning implements AutoCloseable {
     // Compactions keep the usual priority. RocksDB only knows the lowest one below it. With that, they stand still on
     // busy cores, until writes must be refused.
     options = withLogs(verifiesLogs).setCreateIfMissing(true).setCreateMissingColumnFamilies(true)
-        .setParanoidChecks(true)
+        .setParanoidChecks(true).setMaxManifestFileSize(MANIFEST_BYTES)
         .setMaxOpenFiles(OpenFiles.ofThisProcess().tables())
         .setMaxBackgroundJobs(Math.clamp(Runtime.getRuntime().availableProcessors(), 2, 4))
         .setDbWriteBufferSize(config.memtableBytes()).setMaxTotalWalSize(4 * config.memtableBytes())

@@ -1,7 +1,6 @@
 package dev.torc.engine.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.CopyCache;
@@ -12,6 +11,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.program.Program;
@@ -24,9 +24,11 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.Segmentation;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.EngineConfig;
+import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.store.RocksReplicaStore;
+import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.script.Script;
@@ -35,7 +37,8 @@ import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.SplittableRandom;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
@@ -67,25 +70,82 @@ final class Bench implements AutoCloseable {
     COMMITTED
   }
 
-  private final Database database;
-  private final RocksReplicaStore store;
+  private final Path directory;
   private final CopyCache cache = new CopyCache();
-
   /** The counters of RocksDB belong to the thread. Any open database gives access to them. */
   private final RocksDB counters;
+  private Database database;
+  private RocksReplicaStore store;
   private long nowMillis = Scratch.NOW.wallMillis();
   private long records;
+  private long longestCallSteps;
+  private String reply = "";
 
-  /** All data stays in the memtables, and nothing is compacted. So each run counts the same. */
+  /** Only {@link #kill} and {@link #compactWaste} write table files. So each run counts the same. */
   Bench(Path directory) throws RocksDBException {
-    database = Database.open(new EngineConfig(directory, 1, 8 * MEGABYTE, 1_024 * MEGABYTE, 16 * MEGABYTE,
-        WriteSync.EVERYSEC, 10_000, 1 << 30, 5_000, 0), Scratch.host(Scratch.BOOT, 1));
-    database.onFormat(Format.CURRENT);
-    database.reclaiming().close();
-    assertThatExceptionOfType(RejectedExecutionException.class).as("the only attempt to compact")
-        .isThrownBy(() -> database.reclaiming().onWaste(new byte[0], new byte[0]));
-    store = Scratch.store(database, 1);
+    this.directory = directory;
+    open();
     counters = RocksDB.open(directory.resolve("counters").toString());
+    counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+  }
+
+  private void open() {
+    var fixed = Scratch.host(Scratch.BOOT, nowMillis);
+    database = Database.open(
+        new EngineConfig(directory, 1, 8 * MEGABYTE, 1_024 * MEGABYTE, 16 * MEGABYTE, WriteSync.EVERYSEC, 10_000,
+            1 << 30, 5_000, 0).withMaxAbsenceMillis(Long.MAX_VALUE),
+        new EngineHost(this::now, new SplittableRandom(nowMillis), fixed.boot(), fixed.onBroken()));
+    database.onFormat(Format.CURRENT);
+    store = Scratch.store(database, nowMillis);
+  }
+
+  /** Stops as after {@code kill -9}, and starts again. */
+  void kill() {
+    store.close();
+    database.close();
+    open();
+  }
+
+  /** A node does this once a second. */
+  void compactWaste() {
+    database.reclaiming().compactWaste();
+  }
+
+  Database database() {
+    return database;
+  }
+
+  long rows(Table table) throws RocksDBException {
+    long rows = 0;
+    try (var entries = database.enter().iterate(table)) {
+      for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+        rows++;
+      }
+    } finally {
+      database.leave();
+    }
+    return rows;
+  }
+
+  Moment now() {
+    return new Moment(nowMillis - Scratch.NOW.wallMillis(), nowMillis);
+  }
+
+  /** Of the last program. */
+  String reply() {
+    return reply;
+  }
+
+  /** The steps of the longest call into the store during the last {@link #cost}. Other keys wait for such a call. */
+  long longestCallSteps() {
+    return longestCallSteps;
+  }
+
+  <T> T call(Function<RocksReplicaStore, T> call) {
+    long before = steps();
+    var result = call.apply(store);
+    longestCallSteps = Math.max(longestCallSteps, steps() - before);
+    return result;
   }
 
   /** A script that calls commands with equally many words. */
@@ -100,17 +160,23 @@ final class Bench implements AutoCloseable {
   }
 
   Cost cost(Program.Work work, Way way) {
-    var tables = database.enter();
-    database.leave();
-    long before = tables.sequence();
-    counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
-    var counted = counters.getPerfContext();
-    counted.reset();
+    return cost(() -> run(work, way));
+  }
+
+  Cost cost(Runnable work) {
+    long before = steps();
     records = 0;
-    run(work, way);
-    counters.setPerfLevel(PerfLevel.DISABLE);
-    return new Cost(records, counted.getFromMemtableCount() + counted.getSeekOnMemtableCount()
-        + counted.getNextOnMemtableCount() + counted.getPrevOnMemtableCount() + tables.sequence() - before);
+    longestCallSteps = 0;
+    work.run();
+    return new Cost(records, steps() - before);
+  }
+
+  private long steps() {
+    long writes = database.enter().sequence();
+    database.leave();
+    var counted = counters.getPerfContext();
+    return writes + counted.getFromMemtableCount() + counted.getSeekOnMemtableCount()
+        + counted.getInternalKeySkippedCount() + counted.getInternalDeleteSkippedCount();
   }
 
   void run(Program.Work work, Way way) {
@@ -125,7 +191,7 @@ final class Bench implements AutoCloseable {
       group = round(job, way);
     }
     assertThat(group.counts()).as("whether the run counts").isTrue();
-    var reply = ProgramResult.decode(group.jobs().getFirst().reply()).getFirst().reply().text();
+    reply = ProgramResult.decode(group.jobs().getFirst().reply()).getFirst().reply().text();
     assertThat(reply).doesNotStartWith("-").doesNotContain("\r\n-ERR");
     for (var key : group.keys()) {
       count(key.writes());
@@ -162,13 +228,17 @@ final class Bench implements AutoCloseable {
   }
 
   /** A store that counts elements asks for the step again. */
-  private StoreAnswer perform(StoreStep step) {
-    var answer = Scratch.one(store, step).content();
+  StoreAnswer perform(StoreStep step) {
+    var answer = performAll(List.of(step)).getFirst().content();
     while (answer instanceof StoreAnswer.Failed failed
         && (failed.cause() == StoreAnswer.Cause.COUNTING || failed.cause() == StoreAnswer.Cause.BUSY)) {
-      answer = Scratch.one(store, step).content();
+      answer = performAll(List.of(step)).getFirst().content();
     }
     return answer;
+  }
+
+  List<StoreAnswer> performAll(List<StoreStep> steps) {
+    return call(open -> open.perform(steps, now()));
   }
 
   /** Its time stands still. */
@@ -185,6 +255,7 @@ final class Bench implements AutoCloseable {
 
   @Override
   public void close() {
+    counters.setPerfLevel(PerfLevel.DISABLE);
     counters.close();
     store.close();
     database.close();

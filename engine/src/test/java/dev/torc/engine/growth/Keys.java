@@ -78,14 +78,22 @@ final class Keys {
   }
 
   private void fill(String lines, int from, int to) {
+    fill(bench, lines, from, to);
+  }
+
+  static void fill(Bench bench, String lines, int from, int to) {
     for (int first = from; first < to; first += AT_ONCE) {
       var numbers = IntStream.range(first, Math.min(first + AT_ONCE, to)).mapToObj(Integer::toString).toList();
-      commit(lines(lines).flatMap(line -> numbers.stream().map(number -> line.replace("#", number))));
+      commit(bench, lines(lines).flatMap(line -> numbers.stream().map(number -> line.replace("#", number))));
     }
   }
 
   /** One transaction. */
   void commit(Stream<String> lines) {
+    commit(bench, lines);
+  }
+
+  static void commit(Bench bench, Stream<String> lines) {
     bench.run(new Program.Transaction(List.of(),
         lines.<Program.Step>map(line -> new Program.Words(words(line.replace("~", MEMBER)))).toList()), Way.COMMITTED);
   }

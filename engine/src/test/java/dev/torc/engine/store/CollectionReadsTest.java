@@ -20,6 +20,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -236,11 +237,37 @@ class CollectionReadsTest {
   void deletedEntriesThatReadsKeepPassingAreCompacted() {
     batches.add(KEY, ValueType.SET, 0, MANY);
     batches.remove(KEY, ValueType.SET, 300, MANY);
-    var page = new Selected.Page(ValueType.SET, 0, 1_000);
     long passed = Long.MAX_VALUE;
     while (passed > 300) {
-      passed = cost(() -> assertThat(batches.look(KEY, page).record().elements()).hasSize(300)).passed();
+      passed = cost(() -> assertThat(members()).hasSize(300)).passed();
+      database.onSecond();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void aMergedReadGetsASmallCollectionOnOnePageAlsoAfterALargeOne(int tombstones) {
+    batches.add(KEY, ValueType.SET, 0, MANY);
+    batches.delete(KEY);
+    batches.sweep();
+    batches.add(KEY, ValueType.SET, 0, 20);
+    batches.remove(KEY, ValueType.SET, 0, tombstones);
+
+    var page = (StoreAnswer.HeldPage) Scratch.one(store,
+        new StoreStep.FetchPage(KEY, new Selected.Page(ValueType.SET, 0, 1_000), Integer.MAX_VALUE));
+
+    assertThat(page.record().elements()).hasSize(20);
+    assertThat(page.lastPlace()).isEqualTo(Key.LAST_PLACE);
+  }
+
+  private List<Element> members() {
+    var members = new ArrayList<Element>();
+    for (int place = 0; place <= Key.LAST_PLACE;) {
+      var seen = batches.look(KEY, new Selected.Page(ValueType.SET, place, 1_000));
+      members.addAll(seen.record().elements());
+      place = seen.lastPlace() + 1;
+    }
+    return members;
   }
 
   @Test

@@ -15,7 +15,6 @@ import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.Batches;
 import dev.torc.engine.Scratch;
-import dev.torc.engine.table.ShortPage;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -61,7 +60,7 @@ class DeletedEntriesTest {
     int pages = 0;
     for (var from = first; !from.isEnd(); pages++) {
       var page = read.apply(from);
-      assertThat(places.subSet(from, page.next()).size()).isLessThan(ShortPage.MAX_PASSED * (page.keys().size() + 1));
+      assertThat(places.subSet(from, page.next()).size()).isLessThan(2_048 * (page.keys().size() + 1));
       assertThat(pages).isLessThan(ELEMENTS / 100);
       keys.addAll(page.keys());
       from = page.next();

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintAnswer.Listed;
 import dev.torc.cluster.storage.HintAnswer.Missed;
 import dev.torc.cluster.storage.HintAnswer.Owed;
@@ -70,6 +73,30 @@ class HintDiskTest {
       assertThat(all(store)).isEqualTo(held);
       held.forEach((key, record) -> one(store, new HintStep.Drop(owner(key), key, record, HintStep.Why.DELIVERED)));
       assertThat(tally(store)).isEqualTo(new Tally(List.of(), Tally.NONE));
+    }
+  }
+
+  @Test
+  void aboveTheLimitAReplicaStoresTheWriteAndANoteButAFallbackStoresTheHint() {
+    var self = new NodeId(1);
+    var ring = Ring.of(List.of(new RingMember(self, 0, 1, "", "")), 1);
+    try (var database = Scratch.database(directory, Scratch.BOOT)) {
+      var store = Scratch.store(database, 1);
+      database.limitHints(1);
+      database.onRing(ring, new NodeId(2));
+      List.of("first", "at a fallback").forEach(key -> one(store, keep(key)));
+      database.onRing(ring, self);
+
+      assertThat(one(store, keep("at a replica"))).isInstanceOf(StoreAnswer.Merged.class);
+      one(store, new HintStep.Keep(new NodeId(8), Key.of(Bytes.of("for a late node")), Scratch.foreign("v", 1)));
+    }
+
+    try (var database = Scratch.database(directory, Scratch.BOOT)) {
+      var store = Scratch.store(database, 2);
+      assertThat(tally(store).owners()).map(Owed::hints).containsExactly(2L, 1L);
+      assertThat(tally(store).missed()).map(HintAnswer.Missed::owner).containsExactly(new NodeId(7));
+      assertThat(held(store, "at a replica").isEmpty()).isFalse();
+      assertThat(held(store, "at a fallback").isEmpty()).isTrue();
     }
   }
 
@@ -146,6 +173,10 @@ class HintDiskTest {
       assertThat(submit(engine, new HintStep.ReportMissed())).isEqualTo(new StoreAnswer.Confirmed(true));
       assertThat(engine.trees().missed()).isOne();
     }
+  }
+
+  private static StoredRecord held(RocksReplicaStore store, String key) {
+    return ((StoreAnswer.Held) one(store, Scratch.fetch(key)).content()).record();
   }
 
   private static HintStep keep(String key) {

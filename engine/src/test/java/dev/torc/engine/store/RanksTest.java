@@ -162,14 +162,17 @@ class RanksTest {
         .map(it -> it.getValue()).filter(it -> range.matches(it, deleted)).toList();
     var survey = survey(range);
     var listed = new ArrayList<>(survey.listed());
-    for (var page = survey; page.next().isPresent() && listed.size() < range.limit();) {
-      page = survey(range.behind(page).page(0, range.limit() - listed.size(), range.apart()));
-      listed.addAll(page.listed());
+    long passed = survey.count();
+    for (var rest = range; survey.next().isPresent() && listed.size() < range.limit();) {
+      rest = rest.behind(survey).atMost(range.limit() - listed.size());
+      survey = survey(rest);
+      listed.addAll(survey.listed());
+      passed += survey.count();
     }
     assertThat(listed).as(() -> when + ": " + range)
         .isEqualTo(inside.stream().skip(range.skipped()).limit(range.limit()).toList());
     if (range.valueHash().isEmpty()) {
-      assertThat(survey.count()).as(() -> when + ": " + range)
+      assertThat(passed).as(() -> when + ": " + range)
           .isEqualTo(range.limit() == 0 ? inside.size() : Math.min(inside.size(), range.skipped()));
     }
   }

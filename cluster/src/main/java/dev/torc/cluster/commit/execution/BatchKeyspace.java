@@ -58,6 +58,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   /** The work of one read from a store, without its elements. Each call of the keyspace is one more unit. */
   private static final int WORK_OF_READ = 3;
+  /** The work of a page that a store has ended early, because it has passed so many removed elements. */
+  private static final int WORK_OF_SHORT_PAGE = 2_048;
   private static final int WORK_BETWEEN_CHECKPOINTS = 64;
 
   /** A run aside keeps so many of its first keys, and of its latest ones. It packs the others unless it writes them. */
@@ -374,8 +376,15 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** The store passes elements in a search, but not to skip or count them. */
   private void onRead(Selected selected, StoreAnswer.Seen seen) {
     boolean isSearch = selected instanceof Selected.Range range && range.valueHash().isPresent();
-    onWork(WORK_OF_READ + (isSearch ? seen.survey().count() : 0) + seen.record().elements().size()
-        + seen.survey().listed().size(), seen.record().heldBytes() + seen.survey().heldBytes());
+    int listed = seen.record().elements().size() + seen.survey().listed().size();
+    long heldBytes = seen.record().heldBytes() + seen.survey().heldBytes();
+    boolean isShort = heldBytes < Selected.Page.MAX_BYTES / 2 && switch (selected) {
+      case Selected.Page page -> listed < page.limit() && seen.lastPlace() < Key.LAST_PLACE;
+      case Selected.Range range -> listed < range.limit() && seen.survey().next().isPresent();
+      case Selected.Ids ids -> false;
+    };
+    onWork(Math.max(isShort ? WORK_OF_SHORT_PAGE : 0, WORK_OF_READ + (isSearch ? seen.survey().count() : 0) + listed),
+        heldBytes);
   }
 
   /** An item that the copy does not know has a new name, so it is not read. */

@@ -58,7 +58,9 @@ final class DiskRoom {
       long removed = sample.stream().filter(it -> it.live(after.deleted(0), 0).isEmpty())
           .mapToLong(it -> bytes(it.id(), it.record())).sum();
       // A short trim of a stream may miss the sample.
-      growth -= Math.max(RECORD_BYTES, removed * seen.summary().count() / Math.max(1, sample.size()));
+      // Among many removed elements, the sample may be empty.
+      long count = seen.summary().count();
+      growth -= Math.max(RECORD_BYTES, sample.isEmpty() ? RECORD_BYTES * count : removed * count / sample.size());
     }
     return growth;
   }

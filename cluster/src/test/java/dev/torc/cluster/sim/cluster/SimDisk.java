@@ -429,6 +429,9 @@ public final class SimDisk {
       return cluster.mutant().failed(step);
     }
 
+    if (step instanceof HintStep.Keep keep && onlyNotes(keep)) {
+      return performOnKey(keep.merge());
+    }
     if (step instanceof HintStep.OnKey hint) {
       return perform(hint);
     }
@@ -440,13 +443,23 @@ public final class SimDisk {
     } else if (step instanceof SlotStep.Complete complete) {
       directory().discard(complete.slot());
     }
-    if (!(step instanceof StoreStep.OnKey onKey)) {
-      return cluster.mutant().perform(store, step, node.moment());
-    }
+    return step instanceof StoreStep.OnKey onKey
+        ? performOnKey(onKey)
+        : cluster.mutant().perform(store, step, node.moment());
+  }
+
+  private boolean onlyNotes(HintStep.Keep keep) {
+    var limits = cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS;
+    return !node.ring().isEmpty()
+        && node.ring().preferenceList(keep.key().slot(), cluster.replicasOf(keep.key())).isOwner(node.id())
+        && store.hints().notes(keep, limits.maxBytes(), node.moment().wallMillis());
+  }
+
+  private StoreAnswer performOnKey(StoreStep.OnKey onKey) {
     var elements = onKey.elements().stream().map(onKey.key()::element).toList();
     var elementsBefore = elements.stream().map(this::record).toList();
     var before = record(onKey.key());
-    var answer = cluster.mutant().perform(store, step, node.moment());
+    var answer = cluster.mutant().perform(store, onKey, node.moment());
     var after = record(onKey.key());
     cluster.oracle().onStep(node.index(), onKey, answer, after);
     if (after != before) {
