@@ -93,6 +93,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} keeps more and more writes for {{ $labels.owner }}"
           runbook: "docs/operate/operations.md#a-node-is-down"
+      - alert: TorcBackgroundBehind
+        expr: |
+          torc_background_overdue_seconds{queue!="reaping"} > 60
+            or torc_background_overdue_seconds{queue="reaping"} > 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "the background work '{{ $labels.queue }}' of {{ $labels.instance }} is behind"
+          runbook: "docs/operate/operations.md#background-work-is-behind"
       - alert: TorcHintsDropped
         expr: increase(torc_hints_dropped_total[1h]) > 0
         labels: {severity: critical}

@@ -114,6 +114,7 @@ public final class NodeMetrics {
     gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted", node,
         state -> state.engine().liveKeys().orElse(-1));
     watchRecovery(node);
+    watchBackground(node);
     watchLosses(node, "zone", Tolerance::zones);
     watchLosses(node, "data_center", Tolerance::dataCenters);
     watchAccess(node);
@@ -168,6 +169,14 @@ public final class NodeMetrics {
         return !it.all().isEmpty() && it.all().equals(isOrdered ? it.ordered() : it.plain()) ? 1 : 0;
       }).tags("any", kind, "commands", isOrdered ? "ordered" : "plain").strongReference(true)
           .description("1 if these commands survive the loss of any one zone, or data centre").register(registry);
+    }
+  }
+
+  private void watchBackground(NodeState node) {
+    for (var queue : BackgroundQueue.values()) {
+      Gauge.builder("torc.background.overdue.seconds", node, queue::overdueSeconds)
+          .tag("queue", queue.name().toLowerCase(Locale.ROOT)).strongReference(true)
+          .description("for how long the oldest entry of this queue has been due").register(registry);
     }
   }
 
