@@ -45,7 +45,7 @@ public final class ExpiryIndex {
   private final List<Planned> planned = new ArrayList<>();
 
   private final Visits visits = new Visits();
-  /** The time of the last sweep. An earlier entry would make the next one pass all that were deleted since then. */
+  /** The time of the last sweep. An earlier entry would make the next one pass the deleted entries again. */
   private long sweptMillis;
   /** The bucket with which the next sweep begins. */
   private int nextBucket;

@@ -193,7 +193,7 @@ public final class TableCursor implements AutoCloseable {
     private final PerfContext counters;
     private long moves;
     private long countedBefore;
-    // Of the last seek, and since then.
+    // The last seek, and what the cursor has passed after it.
     private byte[] sought;
     private long deleted;
     private long rows;
