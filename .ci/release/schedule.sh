@@ -53,10 +53,15 @@ own_processes() {
 }
 
 end_processes() {
-  local left
+  local left killed=() pid end=$((SECONDS + 5))
   disown -a
   while mapfile -t left < <(own_processes) && kill -KILL "${left[@]}" 2>/dev/null; do
+    killed+=("${left[@]}")
     sleep 0.1
+  done
+  # The networks of a test count as left over only when its process is reaped.
+  for pid in "${killed[@]}"; do
+    while [[ -e /proc/$pid ]] && ((SECONDS < end)); do sleep 0.1; done
   done
   pids=() lines=() starts=()
 }
