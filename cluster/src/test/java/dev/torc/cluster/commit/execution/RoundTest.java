@@ -25,6 +25,7 @@ import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -197,6 +198,25 @@ class RoundTest {
     run.countingSteps = 3;
     assertThat(run.reply("ZRANK k 7")).endsWith(":7");
     assertThat(run.countingSteps).isZero();
+  }
+
+  @Test
+  void aReadThatPassesManyRemovedElementsLeavesTheThreadOfTheExecutor() {
+    var run = new Run(0, key -> true);
+    run.writes("SADD k" + numbered(300, " m#"));
+    var round = new Round<>(List.of(Run.job(List.of("SMEMBERS k"), false, false)),
+        new Round.Setting(run.nowMillis, 0, 0, key -> true), new CopyCache(), Lane.SHORT);
+    var emptyPages = new ArrayList<Selected.Page>();
+
+    round.run(SimPrograms::run, look -> {
+      var root = (StoreAnswer.Seen) run.perform(new StoreStep.Look(look.key(), Selected.NONE, Outlines.WHOLE));
+      return look.selected() instanceof Selected.Page page && emptyPages.add(page)
+          ? new StoreAnswer.Seen(root.record(), root.summary(), page.fromPlace(), root.survey())
+          : root;
+    }, key -> false, () -> false);
+
+    assertThat(round.groups().getFirst().overlong()).hasSize(1);
+    assertThat(emptyPages).hasSizeBetween(1, 20);
   }
 
   @Test

@@ -157,15 +157,17 @@ class LongRequestTest {
   @Test
   void aTransactionThatAWriteHasOvertakenClaimsAllItsKeys() {
     begin(3);
-    test.cluster.delayRoundsAside(300);
+    test.useAnchors(nodes[0]);
+    var votes = test.hold((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare);
     var claims = test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.LongClaim it
         && it.claim().keys().size() == 500);
     var steps = IntStream.range(0, 500).mapToObj(i -> SimPrograms.step("APPEND {a}" + i + " long")).toList();
     var sent = test.send(nodes[0],
         SimPrograms.request(0, List.of(Program.of(0, new Program.Transaction(List.of(), steps)))));
 
-    test.pass(100);
-    test.pipe(test.connect(nodes[1]), "SET {a}499 v");
+    test.pass(20);
+    test.call(test.connect(nodes[1]), "SET {a}499 v");
+    votes.release();
 
     assertThat(answer(sent)).startsWith("*500 ").endsWith(":5");
     assertThat(claims).isNotEmpty();
