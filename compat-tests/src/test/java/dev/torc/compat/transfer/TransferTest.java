@@ -522,6 +522,21 @@ class TransferTest {
     assertEqualAfterRandomWrites(source);
   }
 
+  @Test
+  @Tag("long")
+  void aFieldThatHasExpiredAtTheSourceIsNotPersistedBesideAnotherOne() {
+    var source = keep(RedisServer.startRecent("redis", OPEN));
+    write(source, "DEBUG SET-ACTIVE-EXPIRE 0");
+    follow(source);
+    awaitFollowed(source);
+
+    write(source, "HSET h kept 1 gone 2; HEXPIRE h 9000 FIELDS 1 kept; HPEXPIRE h 20 FIELDS 1 gone; DEBUG SLEEP 0.05");
+    write(source, "HPERSIST h FIELDS 2 kept gone");
+    assertSucceeds(run("import", address(source), "--finish"));
+
+    assertThat(call(cluster.port(0), "HGETALL", "h")).isEqualTo(List.of("kept", "1"));
+  }
+
   /** It leaves a node dead, so it comes last. */
   @Test
   @Order(Integer.MAX_VALUE)

@@ -8,6 +8,7 @@ import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.cli.transfer.context.TransferReport;
 import dev.torc.cli.transfer.load.KeyLoader;
 import dev.torc.cli.transfer.load.SortedRun;
+import dev.torc.cli.transfer.source.LoggedCommand;
 import dev.torc.cli.transfer.source.ReplicaLink;
 import dev.torc.cli.transfer.source.ReplicationInfo;
 import dev.torc.cli.transfer.source.SourceLag;
@@ -35,6 +36,8 @@ public final class Follower implements Replay.Source {
   private static final int COPIES_AT_ONCE = 1_000;
   private static final long COPIES_BYTES = 16 << 20;
   private static final int LARGEST_COPY_BYTES = 256 << 20;
+  private static final int WORDS_WITH_ONE_FIELD = 5;
+  private static final long NO_FIELD = -2;
 
   private final ReplicaLink link;
   private final ImportContext context;
@@ -120,6 +123,22 @@ public final class Follower implements Replay.Source {
   public List<Bytes> keysOfUnknown(List<Bytes> words) {
     var keys = source.askOne(0, Stream.concat(Stream.of("COMMAND", "GETKEYS"), words.stream()).toArray());
     return keys instanceof RespValue.Array names ? names.items().stream().map(Answers::bytes).toList() : List.of();
+  }
+
+  /**
+   * Redis logs all fields of an HPERSIST if it has changed one. The cluster holds expiries back, so it would keep an
+   * expired field for ever.
+   */
+  @Override
+  public boolean mayHavePassedExpired(LoggedCommand command) {
+    var words = command.words();
+    if (!command.name().equals("HPERSIST") || words.size() <= WORDS_WITH_ONE_FIELD) {
+      return false;
+    }
+    var question = Stream.concat(Stream.of(Bytes.of("HPTTL")), words.stream().skip(1)).toList();
+    return lag.trouble().isPresent()
+        || !(source.call(command.end().database(), List.of(question)).getFirst() instanceof RespValue.Array times)
+        || times.items().stream().anyMatch(time -> Answers.number(time) == NO_FIELD);
   }
 
   // ---- stale keys

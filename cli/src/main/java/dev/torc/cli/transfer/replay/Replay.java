@@ -77,6 +77,11 @@ public final class Replay {
 
     /** The keys of a command that Torc lacks; none if they are unknown. */
     List<Bytes> keysOfUnknown(List<Bytes> words);
+
+    /** Whether the command may have left a field alone that had expired at the source, and was not deleted yet. */
+    default boolean mayHavePassedExpired(LoggedCommand command) {
+      return false;
+    }
   }
 
   private final ImportContext context;
@@ -275,7 +280,8 @@ public final class Replay {
     var words = (command.isBlind() || former.isEmpty() || !hasInputs)
         ? command.narrowedTo(isWanted)
         : command.reading(former::nameToRead);
-    if (hasInputs && !command.isCut() && command.end().database() < Key.DATABASES && isValid(words)) {
+    if (hasInputs && !command.isCut() && command.end().database() < Key.DATABASES && isValid(words)
+        && !source.mayHavePassedExpired(command)) {
       return Optional.of(new Planned(command, LoggedCommand.pieces(held.hold(command.name(), words)), written));
     }
     written.forEach(this::markStale);
