@@ -119,12 +119,20 @@ on_failure() {
   print_repetition "${failed[-1]}"
 }
 
+# Its detached nodes would keep the ports of its slot.
+end_hung_step() {
+  local pid
+  kill -KILL -- "-${pids[$1]}" 2>/dev/null && echo "The step hangs, and is killed." >>"$(log_of "${lines[$1]#* }")"
+  for pid in $(own_processes); do
+    grep -qszxF "LONG_CHECK_SLOT=$1" "/proc/$pid/environ" && kill -KILL "$pid" 2>/dev/null
+  done
+}
+
 collect_ended() {
   local slot line
   for slot in "${!pids[@]}"; do
     if ((SECONDS - starts[slot] > (slot == 0 ? 2 : 1) * max_step_seconds)); then
-      kill -KILL -- "-${pids[slot]}" 2>/dev/null &&
-        echo "The step hangs, and is killed." >>"$(log_of "${lines[slot]#* }")"
+      end_hung_step "$slot"
     fi
     [[ ! -e /proc/${pids[slot]} ]] || continue
     [[ $(tree_key) == "$key" ]] || { echo "$0: the tree has changed; restore it to continue" >&2; exit 1; }

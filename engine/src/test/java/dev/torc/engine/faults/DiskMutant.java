@@ -11,7 +11,7 @@ import javax.tools.ToolProvider;
 
 /** The code without one of its rules. A mutant is one source file with one change, which the test compiles. */
 enum DiskMutant {
-  TAKES_AN_ERROR_FOR_THE_END("harm to .sst with 1", "table/TableCursor", "entries.status();", ""),
+  TAKES_AN_ERROR_FOR_THE_END("harm to .sst with 1", "table/TableCursor", "throw failed;", "return;"),
   REMOVES_THE_MARK_BEFORE_THE_DATABASE_HAS_IT("a start on a new disk with 3", "database/DataDirectory",
       "tables.tell(boot.begin());",
       "tables.tell(boot.begin()); known = forgotten(known); ForgottenMark.remove(directory);"),
