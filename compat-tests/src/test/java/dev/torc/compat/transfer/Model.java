@@ -65,7 +65,8 @@ final class Model implements AutoCloseable {
   }
 
   List<String> names() {
-    var names = Stream.concat(RepeatableWrites.KEYS.stream(), Stream.of("e-many", "l-many", "s-sparse")).toList();
+    var names = Stream.concat(RepeatableWrites.KEYS.stream(), Stream.of("e-many", "l-many", "z-many", "s-sparse"))
+        .toList();
     return prefixes.stream().flatMap(prefix -> names.stream().map(name -> prefix + name)).toList();
   }
 
