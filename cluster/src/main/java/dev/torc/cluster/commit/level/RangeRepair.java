@@ -100,7 +100,18 @@ final class RangeRepair extends Coordination {
 
   @Override
   public void start(EventContext context) {
-    ask(step, repair.replicas(), context);
+    // An outline has the whole name of its element, and that may be as large as a value.
+    askWithRoom(step, Math.min(bytes, Selected.Page.MAX_BYTES), context);
+  }
+
+  /** False if it waits for {@link #onRoom}. */
+  private boolean askWithRoom(StoreStep read, long answerBytes, EventContext context) {
+    boolean hasRoom = context.values().reserve(this, answerBytes * repair.replicas().size(), context);
+    if (hasRoom) {
+      repair.onFetching(answerBytes, context);
+      ask(read, repair.replicas(), context);
+    }
+    return hasRoom;
   }
 
   private void ask(StoreStep following, Collection<NodeId> replicas, EventContext context) {
@@ -147,14 +158,25 @@ final class RangeRepair extends Coordination {
       repair.onEnded(this, next, context);
     } else if (awaited.isEmpty()) {
       answers.clear();
-      context.values().release(this);
-      onRoom(context);
+      if (differing.keySet().stream().mapToLong(Bytes::size).sum() > Outlines.LARGE_BYTES) {
+        context.values().releaseAnswers(this);
+      } else {
+        context.values().release(this);
+      }
+      fetchPiece(context);
     }
   }
 
-  /** Fetches the next piece, if there is memory for it. */
   @Override
   public void onRoom(EventContext context) {
+    if (differing.isEmpty()) {
+      start(context);
+    } else {
+      fetchPiece(context);
+    }
+  }
+
+  private void fetchPiece(EventContext context) {
     var ids = new ArrayList<Bytes>();
     long pieceBytes = 0;
     for (var each = differing.entrySet().iterator(); each.hasNext() && pieceBytes < Outlines.PIECE_BYTES / 4;) {
@@ -162,10 +184,8 @@ final class RangeRepair extends Coordination {
       ids.add(element.getKey());
       pieceBytes += element.getValue();
     }
-    if (context.values().reserve(this, pieceBytes * repair.replicas().size(), context)) {
+    if (askWithRoom(new StoreStep.Fetch(repair.key, StoreStep.Fetch.NO_LIMIT, false, ids), pieceBytes, context)) {
       ids.forEach(differing::remove);
-      repair.onFetching(pieceBytes, context);
-      ask(new StoreStep.Fetch(repair.key, StoreStep.Fetch.NO_LIMIT, false, ids), repair.replicas(), context);
     }
   }
 

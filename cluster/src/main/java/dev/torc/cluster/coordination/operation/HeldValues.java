@@ -111,6 +111,11 @@ public final class HeldValues {
     return reserved.total + waiting.total;
   }
 
+  /** The operation has dropped its answers, and keeps its reservation. */
+  public void releaseAnswers(Coordination operation) {
+    received.remove(operation);
+  }
+
   /** The operation holds no value any more, and waits for none. */
   public void release(Coordination operation) {
     received.remove(operation);
