@@ -70,7 +70,8 @@ public final class Tuning implements AutoCloseable {
   private static final int DELETIONS_LOOKED_AT = 4_096;
   private final TablePropertiesCollectorFactory deletions = TablePropertiesCollectorFactory
       .NewCompactOnDeletionCollectorFactory(DELETIONS_LOOKED_AT, DELETIONS_LOOKED_AT / 2, 0);
-  private final Options queue = new Options();
+  private final ColumnFamilyOptions common = withUncaching();
+  private final Options queue;
   private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
   private final DBOptions options;
 
@@ -82,6 +83,9 @@ public final class Tuning implements AutoCloseable {
   public Tuning(EngineConfig config, boolean verifiesLogs) throws RocksDBException {
     room = new CompactionRoom(config);
     blockCache = new LRUCache(config.blockCacheBytes(), -1, false, CACHE_FOR_INDEXES);
+    try (var any = new DBOptions()) {
+      queue = new Options(any, common);
+    }
     queue.setTablePropertiesCollectorFactory(List.of(deletions));
     for (var table : Table.values()) {
       families.add(new ColumnFamilyDescriptor(table.familyName(), family(table, config)));
@@ -109,6 +113,13 @@ public final class Tuning implements AutoCloseable {
     var options = new Properties();
     options.setProperty("track_and_verify_wals", Boolean.toString(stalenessBounds));
     return DBOptions.getDBOptionsFromProps(options);
+  }
+
+  /** Without this option, the blocks of compacted files stay until they fill the cache. It has no setter either. */
+  private static ColumnFamilyOptions withUncaching() {
+    var options = new Properties();
+    options.setProperty("uncache_aggressiveness", "300");
+    return ColumnFamilyOptions.getColumnFamilyOptionsFromProps(options);
   }
 
   public DBOptions options() {
@@ -144,6 +155,7 @@ public final class Tuning implements AutoCloseable {
     options.close();
     families.forEach(family -> family.getOptions().close());
     queue.close();
+    common.close();
     deletions.close();
     bloom.close();
     blockCache.close();
@@ -168,7 +180,7 @@ public final class Tuning implements AutoCloseable {
     // the whole index of a file.
     blocks.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true).setMetadataBlockSize(INDEX_PART_BYTES)
         .setPinTopLevelIndexAndFilter(true);
-    var family = (isQueue(table) ? new ColumnFamilyOptions(queue) : new ColumnFamilyOptions())
+    var family = (isQueue(table) ? new ColumnFamilyOptions(queue) : new ColumnFamilyOptions(common))
         .setTableFormatConfig(blocks)
         .setCompressionPerLevel(COMPRESSION)
         .setWriteBufferSize(Math.max(MEGABYTE, config.memtableBytes() / 2)).setMaxWriteBufferNumber(3)
