@@ -80,11 +80,11 @@ public final class Reclaiming implements AutoCloseable {
 
   private void run() {
     try {
-      compactWaste();
       boolean hasRoom = isWanted && flush();
       for (int part = next(); hasRoom && part >= 0 && isWanted; part = next()) {
         hasRoom = reclaim(part);
       }
+      compactWaste();
     } finally {
       isRunning.set(false);
     }

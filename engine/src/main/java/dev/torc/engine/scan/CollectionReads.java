@@ -124,7 +124,9 @@ final class CollectionReads {
     if (apart.size() < range.apart().size()) {
       return AnswerSizes.tooLarge(maxBytes);
     }
-    keepsWhole(count, count.count());
+    if (isSmall(count, count.count())) {
+      passAllDeleted();
+    }
     var changed = counts.changed(fetch.key(), range.type(), range.apart(), steadyMillis);
     return canList(range, count)
         ? new StoreAnswer.HeldRange(root.withElements(apart), survey(count, range, apart, changed))
@@ -161,7 +163,8 @@ final class CollectionReads {
     int lastPlace = page.walk(isListed);
     if (lastPlace < Key.LAST_PLACE && !page.isFull()) {
       var count = counts.of(fetch.key(), fetch.page().type(), deleted, LOOKS_BESIDE_LIST, reader);
-      if (keepsWhole(count, count.records())) {
+      if (isSmall(count, count.records())) {
+        passAllDeleted();
         page = new ElementPage(fetch.key(), fetch.page(), reader);
         lastPlace = count.records() == count.count() && count.orders() != null
             ? page.listLive(count, counts.hasIndex(count.type()))
@@ -179,10 +182,12 @@ final class CollectionReads {
    * A merged read sees one moment only within one step, and so does its repair. So deleted entries do not end its page
    * of a small collection. They still count as waste.
    */
-  private boolean keepsWhole(CollectionCount count, long rows) {
-    boolean isSmall = count.isComplete() && rows <= ElementScan.LOOKS_FOR_PAGE;
-    reader.allowDeleted(isSmall ? Integer.MAX_VALUE : 0);
-    return isSmall;
+  private void passAllDeleted() {
+    reader.allowDeleted(Integer.MAX_VALUE);
+  }
+
+  private static boolean isSmall(CollectionCount count, long rows) {
+    return count.isComplete() && rows <= ElementScan.LOOKS_FOR_PAGE;
   }
 
   /** The elements with these ids; fewer if they have too many bytes. */
