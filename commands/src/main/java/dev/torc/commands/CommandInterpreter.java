@@ -79,8 +79,7 @@ public record CommandInterpreter(CommandLimits limits) {
     try {
       return new Executed(reply(command, run), run.events(), false, run.rest(), run.lastIds());
     } catch (CommandError refused) {
-      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit(), Optional.empty(),
-          List.of());
+      return new Executed(refused.reply(), run.events(), run.isOverLimit(), Optional.empty(), List.of());
     }
   }
 
@@ -97,7 +96,7 @@ public record CommandInterpreter(CommandLimits limits) {
       case CollectionCommand.Sort sort -> new Sorts(run).sort(sort);
       case CollectionCommand.ByType query -> new AnyKeys(run).byType(query);
       case KeyspaceCommand keyspace -> new KeyListings(run).execute(keyspace);
-      case Command.Refused refused -> RespValue.error(refused.error());
+      case Command.Refused refused -> refused.reply();
       case Command.Answered answered -> answered.reply();
       default -> throw notOnKeys(command);
     };

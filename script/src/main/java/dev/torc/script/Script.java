@@ -50,14 +50,14 @@ public final class Script {
       return new Script(Sha1.of(text.array()), firstLine, Parser.parse(program, SOURCE, limit).shared());
     } catch (SyntaxError error) {
       var message = Bytes.of(LuaString.bytes(error.getMessage())).text();
-      throw new ScriptException("Error compiling script (new function): " + message);
+      throw new ScriptException("Error compiling script (new function): " + message, error.isAtLimit());
     }
   }
 
   /** @throws ScriptException if so much compiled code may not be held together */
   public static void checkCodeBytes(long bytes, CodeLimit limit) {
     if (!limit.allows(bytes)) {
-      throw new ScriptException(limit.error() + " together");
+      throw new ScriptException(limit.error() + " together", true);
     }
   }
 

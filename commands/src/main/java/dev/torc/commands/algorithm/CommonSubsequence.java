@@ -21,7 +21,7 @@ public record CommonSubsequence(Bytes text, List<Match> matches) {
   /** @param maxBytes the memory that the search may use */
   public static RespValue reply(Lcs lcs, Bytes a, Bytes b, long maxBytes) {
     if (memoryBytes(a, b) > maxBytes) {
-      return RespValue.error(Errors.LCS_MEMORY);
+      return RespValue.Error.atLimit(Errors.LCS_MEMORY);
     }
     var common = of(a, b);
     return switch (lcs.form()) {

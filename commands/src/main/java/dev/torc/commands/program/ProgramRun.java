@@ -21,7 +21,6 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.EventClasses;
-import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
@@ -206,7 +205,8 @@ final class ProgramRun {
     if (CommandInterpreter.executes(command)) {
       var executed = interpreter.execute(BlockingCommand.inTransaction(command), keyspace, input(isInScript));
       refuseIfRepeated(executed.isTooLarge());
-      hasReachedLimit |= executed.isTooLarge() || isAtLimit(command, executed.reply());
+      hasReachedLimit |= executed.isTooLarge()
+          || (executed.reply() instanceof RespValue.Error error && error.abortsTransaction());
       if (executed.isTooLarge() && isInScript) {
         onLimit(interpreter.limits().error());
       }
@@ -227,11 +227,6 @@ final class ProgramRun {
       case ServerCommand.Info info -> setting.host.info(info.sections());
       default -> RespValue.error(Errors.SCRIPT_NOT_ALLOWED);
     };
-  }
-
-  private static boolean isAtLimit(Command command, RespValue answer) {
-    return answer instanceof RespValue.Error(var text) && (answer.equals(GlobMatcher.error())
-        || (command instanceof Command.Refused ? Errors.isNameTooLong(text) : Errors.isValueTooLong(text)));
   }
 
   /** A script has passed more than {@code client.max-bulk} to a command. */

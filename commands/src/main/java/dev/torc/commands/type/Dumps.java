@@ -52,7 +52,7 @@ public record Dumps(CommandRun run) {
       case DumpPayload.Content.Damaged damaged -> RespValue.error(Errors.RESTORE_CHECKSUM);
       case DumpPayload.Content.Malformed malformed -> RespValue.error(Errors.RESTORE_FORMAT);
       case DumpPayload.Content.OtherType other -> RespValue.error(Errors.RESTORE_TYPE);
-      case DumpPayload.Content.TooLong tooLong -> RespValue.error(Errors.STRING_TOO_LONG);
+      case DumpPayload.Content.TooLong tooLong -> RespValue.Error.atLimit(Errors.STRING_TOO_LONG);
     };
   }
 

@@ -64,8 +64,8 @@ public record KeyListings(CommandRun run) {
     var page = run.keyspace().keys(run.input().database(), cursor, count, pattern, run.input().nowMillis());
     var matcher = new GlobMatcher();
     var names = matcher.filter(pattern, page.items(), name -> name);
-    if (matcher.isExhausted() && GlobMatcher.error() instanceof RespValue.Error error) {
-      throw new CommandError(error.text());
+    if (matcher.isExhausted()) {
+      throw new CommandError(GlobMatcher.error());
     }
     return new Keyspace.Page<>(names.stream().filter(name -> type.isEmpty() || run.find(run.key(name))
         .filter(root -> type.get().equals(root.type().word())).isPresent()).toList(), page.next());

@@ -283,7 +283,7 @@ public record Strings(CommandRun run) {
   }
 
   private RespValue overwrite(Bytes key, OpenString string, long offset, Bytes part, String event) {
-    CommandError.unless(offset <= (long) run.limits().maxValueBytes() - part.size(), Errors.STRING_TOO_LONG);
+    CommandError.unlessWithinLimit(offset <= (long) run.limits().maxValueBytes() - part.size(), Errors.STRING_TOO_LONG);
     string.write(SparseBytes.endingWith((int) offset, part));
     run.emit(ValueType.STRING, event, run.key(key));
     return RespValue.integer(string.length());
@@ -291,9 +291,9 @@ public record Strings(CommandRun run) {
 
   private RespValue setBits(StrongCommand.SetBitFields fields) {
     int maxBytes = run.limits().maxValueBytes();
-    CommandError.unless(fields.steps().stream().allMatch(step -> step.field().offset() >>> 3 < maxBytes),
+    CommandError.unlessWithinLimit(fields.steps().stream().allMatch(step -> step.field().offset() >>> 3 < maxBytes),
         Errors.BIT_OFFSET);
-    CommandError.unless(BitFields.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
+    CommandError.unlessWithinLimit(BitFields.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
     var string = open(fields.key());
     var change = SparseBytes.zeros((int) BitFields.sizeAfter(fields.steps()));
     var numbers = perform(fields.steps(), string, change);

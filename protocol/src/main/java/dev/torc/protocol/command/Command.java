@@ -49,10 +49,17 @@ public sealed interface Command
 
   /**
    * A command that cannot run.
-   *
-   * @param error with its code: {@code ERR syntax error}
    */
-  record Refused(String error) implements Command {
+  record Refused(RespValue.Error reply) implements Command {
+    /** @param error with its code: {@code ERR syntax error} */
+    public Refused(String error) {
+      this(new RespValue.Error(error));
+    }
+
+    public String error() {
+      return reply.text();
+    }
+
     @Override
     public Access access() {
       return Access.NONE;

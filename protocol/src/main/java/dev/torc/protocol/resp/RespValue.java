@@ -22,8 +22,43 @@ public sealed interface RespValue {
   /** A short text without line breaks. */
   record Simple(String text) implements RespValue {}
 
-  /** A text that begins with its code: {@code ERR syntax error}. Line breaks are sent as blanks. */
-  record Error(String text) implements RespValue {}
+  /**
+   * @param text begins with its code: {@code ERR syntax error}. Line breaks are sent as blanks
+   * @param cause is not sent. So it does not count for equality
+   */
+  record Error(String text, Cause cause) implements RespValue {
+    /** Only an error of the command lets the other commands of a transaction run. */
+    public enum Cause {
+      /** Redis has the same error. */
+      COMMAND,
+      /** Redis would have run the command. */
+      LIMIT,
+      /** Nothing was applied, and another attempt may succeed. */
+      TEMPORARY
+    }
+
+    public Error(String text) {
+      this(text, Cause.COMMAND);
+    }
+
+    public static Error atLimit(String text) {
+      return new Error(text, Cause.LIMIT);
+    }
+
+    public boolean abortsTransaction() {
+      return cause != Cause.COMMAND;
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Error error && text.equals(error.text);
+    }
+
+    @Override
+    public int hashCode() {
+      return text.hashCode();
+    }
+  }
 
   record Int(long value) implements RespValue {}
 

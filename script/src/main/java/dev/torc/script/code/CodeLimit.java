@@ -17,11 +17,6 @@ public record CodeLimit(long maxBytes) {
     return bytes <= maxBytes;
   }
 
-  /** Whether a compilation has failed with the {@link #error} of any limit. */
-  public static boolean isCauseOf(String error) {
-    return error.contains("the compiled code needs more than ") && error.endsWith(" bytes");
-  }
-
   public String error() {
     return "the compiled code needs more than " + maxBytes + " bytes";
   }

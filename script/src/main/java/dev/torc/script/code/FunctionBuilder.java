@@ -92,7 +92,7 @@ final class FunctionBuilder {
   private void charge(int more) {
     main.bytes += more;
     if (!limit.allows(main.bytes)) {
-      throw lexer.error(limit.error(), 0);
+      throw new SyntaxError(lexer.error(limit.error(), 0).getMessage(), true);
     }
   }
 

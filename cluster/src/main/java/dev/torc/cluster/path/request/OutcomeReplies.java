@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  */
 public final class OutcomeReplies {
   /** For a read of a large value that has to be tried again. */
-  public static final RespValue NO_ROOM = RespValue.error("BUSY the replies to other clients take all the memory of "
+  public static final RespValue NO_ROOM = ErrorCode.BUSY.error("the replies to other clients take all the memory of "
       + "client.reply-limit, try again later");
 
   public static final RespValue CLIENT_HAS_LEFT = ErrorCode.ERR.error("the client has left");

@@ -54,6 +54,7 @@ public enum ErrorCode {
 
   /** The text as a reply. */
   public RespValue error(String message) {
-    return new RespValue.Error(text(message));
+    return new RespValue.Error(text(message),
+        retried ? RespValue.Error.Cause.TEMPORARY : RespValue.Error.Cause.COMMAND);
   }
 }

@@ -310,15 +310,6 @@ public final class Errors {
     return "ERR the channel has " + sizeBytes + " bytes; allowed: " + maxBytes;
   }
 
-  public static boolean isNameTooLong(String error) {
-    return error.startsWith("ERR key of ") || error.startsWith("ERR the channel has ");
-  }
-
-  /** The parser also has the error about bits, for a malformed offset. So this holds only for a parsed command. */
-  public static boolean isValueTooLong(String error) {
-    return error.equals(STRING_TOO_LONG) || error.equals(BIT_OFFSET) || error.equals(LCS_MEMORY);
-  }
-
   private static String cut(Bytes word) {
     var out = new ByteArrayOutputStream();
     writeCut(word, CUT_BYTES, out);

@@ -22,8 +22,8 @@ public final class GlobMatcher {
   /** The cost of beginning a match, so that many short patterns count too. */
   private static final long STEPS_PER_MATCH = 32;
   private static final int NO_MATCH = -1;
-  private static final RespValue TOO_MANY_STEPS = RespValue
-      .error("ERR matching the pattern takes too many steps; allowed: "
+  private static final RespValue.Error TOO_MANY_STEPS = RespValue.Error
+      .atLimit("ERR matching the pattern takes too many steps; allowed: "
           + FIRST_STEPS + ", and " + STEPS_PER_BYTE + " for each byte of the names, up to " + MOST_STEPS
           + ". Use a shorter pattern, or a smaller COUNT");
 
@@ -62,7 +62,7 @@ public final class GlobMatcher {
     return isExhausted() ? error() : reply;
   }
 
-  public static RespValue error() {
+  public static RespValue.Error error() {
     return TOO_MANY_STEPS;
   }
 

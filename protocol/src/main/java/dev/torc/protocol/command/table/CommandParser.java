@@ -8,6 +8,7 @@ import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeyRange;
 import dev.torc.protocol.command.spec.NameTable;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 
 /**
@@ -66,7 +67,7 @@ public final class CommandParser {
       }
       return command;
     } catch (RefusedException e) {
-      return new Command.Refused(e.getMessage());
+      return new Command.Refused(e.reply());
     }
   }
 
@@ -85,7 +86,7 @@ public final class CommandParser {
 
   private void checkKey(Bytes key) {
     if (key.size() > maxKeyBytes) {
-      throw new RefusedException(Errors.keyTooLong(key.size(), maxKeyBytes));
+      throw new RefusedException(RespValue.Error.atLimit(Errors.keyTooLong(key.size(), maxKeyBytes)));
     }
   }
 }

@@ -98,7 +98,7 @@ public final class CommandQueue {
 
   private Command add(List<Bytes> words, Command command, boolean isValid) {
     // Redis has no limit for names, so the other commands may depend on this one.
-    if (!isValid || (command instanceof Command.Refused refused && Errors.isNameTooLong(refused.error()))) {
+    if (!isValid || (command instanceof Command.Refused refused && refused.reply().abortsTransaction())) {
       return abort(command);
     }
     long size = 0;

@@ -1,7 +1,6 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
@@ -22,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /** The libraries of functions that this node knows. Any thread may use it. */
 public final class Functions {
-  static final RespValue UNREADABLE = ErrorCode.ERR
-      .error("this node cannot load the stored libraries; see its log, or use another node");
+  static final RespValue UNREADABLE = RespValue.Error
+      .atLimit("ERR this node cannot load the stored libraries; see its log, or use another node");
   private static final Logger LOG = LoggerFactory.getLogger(Functions.class);
   private static final long MOST_LOADING_NANOS = 5_000_000_000L;
 

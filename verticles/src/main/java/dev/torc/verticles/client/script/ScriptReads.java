@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 
 /**
  * The reads of stored code on one event loop. Each holds a text of unknown size, so few run at once, and calls of one
@@ -98,7 +97,7 @@ final class ScriptReads<T> {
     }
 
     void fail(RespValue error) {
-      if (isTemporary(error)) {
+      if (error instanceof RespValue.Error it && it.cause() == RespValue.Error.Cause.TEMPORARY) {
         failOverdue();
       }
       end(it -> it.failed.accept(error));
@@ -109,11 +108,5 @@ final class ScriptReads<T> {
       waiters.forEach(it -> it.scope.resume(() -> answer.accept(it)));
       startNext();
     }
-  }
-
-  /** Whether the error of a read or a compilation says nothing about the code. */
-  static boolean isTemporary(RespValue error) {
-    return error instanceof RespValue.Error(var text)
-        && Stream.of(ErrorCode.values()).anyMatch(code -> code.retried() && text.startsWith(code.text("")));
   }
 }

@@ -89,7 +89,7 @@ final class StoredScripts {
         var known = scripts.add(text, limit);
         return () -> next.accept(known);
       } catch (ScriptException noScript) {
-        return () -> failed.accept(RespValue.error(noScript.getMessage()));
+        return () -> failed.accept(noScript.reply());
       }
     }, () -> failed.accept(ErrorCode.BUSY.error("too many scripts are waiting")));
   }

@@ -28,7 +28,6 @@ import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.script.code.CodeLimit;
 import dev.torc.verticles.client.command.PubSubCommands;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
@@ -136,12 +135,6 @@ final class Transactions {
         .orElse(command);
   }
 
-  /** Whether Redis might have run the call that has this error. The other commands may depend on it. */
-  private static boolean failsTransaction(RespValue error) {
-    return ScriptReads.isTemporary(error) || error.equals(Functions.UNREADABLE)
-        || (error instanceof RespValue.Error(var text) && CodeLimit.isCauseOf(text));
-  }
-
   private static boolean leavesDatabaseZero(Command command) {
     return command instanceof ConnectionCommand.Select select && select.database() != 0;
   }
@@ -191,7 +184,7 @@ final class Transactions {
           onlyReads &= found.call().isReadOnly();
           next.run();
         }, error -> {
-          if (by.requestId().isPresent() || failsTransaction(error)) {
+          if (by.requestId().isPresent() || (error instanceof RespValue.Error it && it.abortsTransaction())) {
             // Another attempt may find the code. With an id, all attempts would also share one reply.
             place.answer(error);
             return;

@@ -9,6 +9,7 @@ import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import java.lang.reflect.Proxy;
@@ -100,7 +101,7 @@ class ScriptReadsTest {
 
     open.removeFirst().accept(RespValue.error("NOSCRIPT none"));
     assertThat(answers).hasSize(1);
-    open.removeFirst().accept(RespValue.error("CLUSTERDOWN no answer"));
+    open.removeFirst().accept(ErrorCode.CLUSTERDOWN.error("no answer"));
 
     assertThat(answers).hasSize(101 - ScriptReads.MAX_OPEN).contains(ScriptReads.OVERDUE);
     assertThat(open).hasSize(ScriptReads.MAX_OPEN);

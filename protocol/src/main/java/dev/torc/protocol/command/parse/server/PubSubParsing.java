@@ -9,6 +9,7 @@ import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.parse.Parsing;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ public final class PubSubParsing {
 
   private static Bytes channel(Bytes name) {
     if (name.size() > MOST_CHANNEL_BYTES) {
-      throw new RefusedException(Errors.channelTooLong(name.size(), MOST_CHANNEL_BYTES));
+      throw new RefusedException(RespValue.Error.atLimit(Errors.channelTooLong(name.size(), MOST_CHANNEL_BYTES)));
     }
     return name;
   }
