@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.run.CommandLimits;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The elements of a collection have more bytes than one command may read. */
 class LargeElementsTest {
@@ -55,5 +58,23 @@ class LargeElementsTest {
         .isEqualTo("40");
     assertThat(keyspace.writtenBytes()).isLessThan(2 << 20);
     assertThat(model.ask("HKEYS h39")).isEqualTo("lasting");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HLEN h", "HGET h old9", "HEXISTS h old9", "HGETALL h", "HSCAN h 0 COUNT 100",
+      "HDEL h old9", "HSET h old9 w", "HSETNX h old9 w", "HINCRBY h old9 1", "HTTL h FIELDS 1 old9",
+      "HPERSIST h FIELDS 1 old9", "HRANDFIELD h -3", "HDEL h lasting", "RENAME h other", "EXISTS gone"})
+  void expiredFieldsThatOneCommandCannotDeleteChangeNoAnswer(String line) {
+    keyspace.maxExpired = 3;
+    var whole = new Model();
+    for (var each : List.of(model, whole)) {
+      each.repeat(40, "HSETEX h PX 10 FIELDS 1 old# 7");
+      each.repeat(40, "HSETEX gone PX 10 FIELDS 1 old# 7");
+      each.execute("HSET h lasting v");
+      each.nowMillis += 20;
+    }
+    for (var asked : List.of(line, "EXISTS h", "HLEN h", "HLEN other")) {
+      assertThat(model.ask(asked)).as(asked).isEqualTo(whole.ask(asked));
+    }
   }
 }

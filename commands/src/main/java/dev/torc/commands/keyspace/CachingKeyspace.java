@@ -246,6 +246,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public int countExpired(KeyName key, long nowMillis) {
+    return inner.countExpired(key, nowMillis);
+  }
+
+  @Override
   public Bytes nameBetween(KeyName key, Bytes left, Bytes right) {
     return inner.nameBetween(key, left, right);
   }

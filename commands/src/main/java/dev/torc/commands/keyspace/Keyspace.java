@@ -232,6 +232,9 @@ public interface Keyspace {
   /** The names of the fields of a hash that expire at this time or earlier, as many as one command deletes. */
   List<Bytes> expired(KeyName key, long nowMillis);
 
+  /** The number of all such fields. */
+  int countExpired(KeyName key, long nowMillis);
+
   /** A name for a new item of a list, between those of two neighbours. */
   Bytes nameBetween(KeyName key, Bytes left, Bytes right);
 

@@ -20,7 +20,7 @@ record WatchedKeys(Keyspace keyspace, long nowMillis) {
     if (expiry != Root.NEVER && expiry <= nowMillis) {
       return EXPIRED;
     }
-    long expiredFields = root.get().type() == ValueType.HASH ? keyspace.expired(key, nowMillis).size() : 0;
+    long expiredFields = root.get().type() == ValueType.HASH ? keyspace.countExpired(key, nowMillis) : 0;
     return expiredFields > 0 && expiredFields == keyspace.count(key)
         ? EXPIRED
         : keyspace.fingerprint(key) ^ expiredFields << Integer.SIZE;

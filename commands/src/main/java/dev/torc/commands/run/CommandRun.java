@@ -83,18 +83,14 @@ public final class CommandRun {
       return true;
     }
     var fields = new OpenCollection(this, hash, ValueType.HASH, true);
-    if (expiredBytes >= ENOUGH_EXPIRED_BYTES) {
-      boolean hasLiveField = expired.size() < fields.count();
-      if (!hasLiveField) {
-        fields.emit("hexpired");
-        keyspace.remove(hash);
-        emit("del", hash);
-      }
-      return hasLiveField;
+    boolean removes = expiredBytes < ENOUGH_EXPIRED_BYTES;
+    if (removes) {
+      expiredBytes += expired.stream().mapToLong(name -> EACH_BYTES + name.size()).sum();
+      expired.stream().filter(name -> keyspace.element(hash, name).isPresent()).forEach(fields::removeFound);
     }
-    expiredBytes += expired.stream().mapToLong(name -> EACH_BYTES + name.size()).sum();
-    expired.forEach(fields::remove);
-    fields.onChanged("hexpired");
+    if (removes || fields.isEmpty()) {
+      fields.onChanged("hexpired");
+    }
     return fields.exists();
   }
 

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * One collection during a command. A key that does not exist is an empty collection. The first element creates the key,
- * and {@link #onChanged} deletes it after the last one.
+ * and {@link #onChanged} deletes it after the last one. It hides the expired fields that the command could not delete.
  */
 public final class OpenCollection {
   /**
@@ -39,9 +39,10 @@ public final class OpenCollection {
   private static final int FEW = 16;
   /** If so many rounds of draws have not found enough elements, all are read. */
   private static final int MAX_DRAW_ROUNDS = 32;
-  /** A purge writes the elements that stay. So it needs so many removed ones for each of them, and for their bytes. */
+  /** A purge writes the elements that stay. So it needs so many removed ones for each of them. */
   private static final int PURGED_FOR_KEPT = 2;
-  private static final long KEPT_BYTES_FOR_PURGED = 512;
+  /** If the elements are removed already, a purge only saves their tombstones. */
+  private static final long KEPT_BYTES_FOR_TOMBSTONE = 512;
   private static final long MAX_KEPT_BYTES = 24 << 20;
 
   private final CommandRun run;
@@ -74,14 +75,36 @@ public final class OpenCollection {
   }
 
   public int count() {
-    return exists ? keyspace.count(key) : 0;
+    if (!exists) {
+      return 0;
+    }
+    return keyspace.count(key) - (type == ValueType.HASH ? keyspace.countExpired(key, run.input().nowMillis()) : 0);
+  }
+
+  /** One live field saves the count of very many expired ones. */
+  boolean isEmpty() {
+    if (exists && type == ValueType.HASH && !keyspace.expired(key, run.input().nowMillis()).isEmpty()) {
+      return elements(0, PAGE).items().isEmpty() && count() == 0;
+    }
+    return !exists || keyspace.count(key) == 0;
+  }
+
+  private boolean isLive(KeyElement element) {
+    return type != ValueType.HASH || !run.hasPassed(element.expiresAtMillis());
+  }
+
+  private Keyspace.Page<KeyElement> elements(long cursor, int count) {
+    var page = keyspace.elements(key, cursor, count);
+    return type == ValueType.HASH
+        ? new Keyspace.Page<>(page.items().stream().filter(this::isLive).toList(), page.next())
+        : page;
   }
 
   // ---- by name
 
   /** The caller counts the element if it keeps it. */
   public Optional<KeyElement> find(Bytes name) {
-    return exists ? keyspace.element(key, name) : Optional.empty();
+    return exists ? keyspace.element(key, name).filter(this::isLive) : Optional.empty();
   }
 
   public boolean has(Bytes name) {
@@ -182,22 +205,22 @@ public final class OpenCollection {
       return false;
     }
     long room = Math.min(MAX_KEPT_BYTES, run.limits().maxReadBytes() / 2) - keyspace.writtenBytes();
-    return keyspace.purge(key, kept.get(), Math.min(KEPT_BYTES_FOR_PURGED * all, room));
+    return keyspace.purge(key, kept.get(), removed > 0 ? room : Math.min(KEPT_BYTES_FOR_TOMBSTONE * all, room));
   }
 
   /** The elements of a list, a set or a sorted set. They are read while the stream is used, and do not count. */
   private Stream<KeyElement> uncounted() {
     return type != ValueType.SET
         ? fromEnd(false, 0)
-        : Stream.iterate(keyspace.elements(key, 0, PAGE), Objects::nonNull,
-            page -> page.next() == 0 ? null : keyspace.elements(key, page.next(), PAGE))
+        : Stream.iterate(elements(0, PAGE), Objects::nonNull,
+            page -> page.next() == 0 ? null : elements(page.next(), PAGE))
             .flatMap(page -> page.items().stream());
   }
 
   /** Sends the event, and deletes the key if it has no elements. If most of them are removed, it purges the key. */
   public void onChanged(String event) {
     emit(event);
-    if (count() == 0) {
+    if (isEmpty()) {
       keyspace.remove(key);
       exists = false;
       run.emit("del", key);
@@ -249,7 +272,7 @@ public final class OpenCollection {
     var all = new ArrayList<>(first.items());
     long next = first.next();
     while (next != 0 && all.stream().allMatch(OpenCollection::isShort)) {
-      var more = keyspace.elements(key, next, FEW + 2 * all.size());
+      var more = elements(next, FEW + 2 * all.size());
       if (!more.items().stream().allMatch(OpenCollection::isShort)) {
         return first;
       }
@@ -264,7 +287,7 @@ public final class OpenCollection {
     if (!exists || !keepsValues) {
       return page(cursor, count);
     }
-    var page = keyspace.elements(key, cursor, count);
+    var page = elements(cursor, count);
     long bytes = page.items().stream().mapToLong(it -> it.payload().size()).sum();
     long maxBytes = Math.min(PAGE_BYTES, run.limits().maxReadBytes() / 2);
     return count > 1 && bytes > maxBytes
@@ -280,7 +303,7 @@ public final class OpenCollection {
     if (!exists) {
       return new Keyspace.Page<>(List.of(), 0);
     }
-    return kept(keyspace.elements(key, cursor, count));
+    return kept(elements(cursor, count));
   }
 
   private Keyspace.Page<KeyElement> kept(Keyspace.Page<KeyElement> page) {
@@ -290,7 +313,7 @@ public final class OpenCollection {
   /** A page that the caller does not keep. Only the number of its elements counts, which limits the work. */
   public Keyspace.Page<KeyElement> pass(long cursor, long count) {
     var page = exists
-        ? keyspace.elements(key, cursor, (int) Math.min(count, PAGE))
+        ? elements(cursor, (int) Math.min(count, PAGE))
         : new Keyspace.Page<KeyElement>(List.of(), 0);
     run.count(page.items().size(), 0);
     return page;
@@ -301,7 +324,7 @@ public final class OpenCollection {
     long wanted = Math.abs(draw.count());
     int count = count();
     if (count > FEW && wanted < count / 3) {
-      var drawn = drawRanks((int) wanted, count, draw.count() < 0);
+      var drawn = drawRanks((int) wanted, keyspace.count(key), draw.count() < 0);
       if (drawn.size() == wanted || keyspace.hasGuessed()) {
         return drawn;
       }
@@ -327,7 +350,7 @@ public final class OpenCollection {
         int rank = random.nextInt(count);
         if (mayRepeat || ranks.add(rank)) {
           lacking--;
-          keyspace.at(key, rank).filter(element -> mayRepeat || names.add(element.name()))
+          keyspace.at(key, rank).filter(this::isLive).filter(element -> mayRepeat || names.add(element.name()))
               .ifPresent(element -> drawn.add(kept(element)));
         }
       }

@@ -60,7 +60,7 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
         part.add(run.counted(member));
       }
       // A short range is not counted first.
-      int purged = part.size() == run.limits().minPurged() ? purge(range) : 0;
+      int purged = part.size() == run.limits().minPurged() || bytes > run.limits().maxPartBytes() ? purge(range) : 0;
       if (purged > 0) {
         set.onChanged(event);
         return purged;

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
 
 /** A keyspace in memory. With the interpreter it behaves as one Redis server, so it serves as a model. */
 public final class MemoryKeyspace implements Keyspace {
+  /** One command deletes no more expired fields. */
+  public int maxExpired = Integer.MAX_VALUE;
   private static final Bytes FIRST_ITEM = BigEndian.of(Long.MIN_VALUE);
 
   private final Map<Integer, HashOrder<Stored>> databases = new TreeMap<>();
@@ -243,7 +245,12 @@ public final class MemoryKeyspace implements Keyspace {
   @Override
   public List<Bytes> expired(KeyName key, long nowMillis) {
     return stored(key).byExpiry.headSet(SortPosition.behind(BigEndian.of(nowMillis))).stream().map(SortPosition::name)
-        .toList();
+        .limit(maxExpired).toList();
+  }
+
+  @Override
+  public int countExpired(KeyName key, long nowMillis) {
+    return stored(key).byExpiry.headSet(SortPosition.behind(BigEndian.of(nowMillis))).size();
   }
 
   /** A name is a number: 8 bytes for its whole part, and a fraction for an item that was inserted between two. */

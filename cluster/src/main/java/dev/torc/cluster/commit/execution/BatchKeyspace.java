@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -46,8 +47,8 @@ import java.util.stream.Stream;
 final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int LEAST_PAGE = 16;
 
-  /** One command deletes no more expired fields. The next one deletes the rest. */
-  private static final int MOST_EXPIRED = 50_000;
+  /** One command deletes no more expired fields. The rest is hidden until later commands delete it. */
+  private static final int MAX_EXPIRED = 50_000;
   private static final long MAX_EXPIRED_BYTES = 8 << 20;
 
   // A program moves aside if it works more, or if one step with its keys and writes would hold up a replica.
@@ -413,7 +414,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   public OptionalInt purgeable(KeyName key) {
     var state = state(key);
     return reads.format() > Format.FOURTH && state.mayPurge()
-        ? OptionalInt.of(state.layer().removed)
+        ? OptionalInt.of(state.removedForPurge())
         : OptionalInt.empty();
   }
 
@@ -518,38 +519,48 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return page.isEmpty() ? Optional.empty() : Optional.of(page.get(rank % page.size()));
   }
 
-  /** The merged path deletes nothing for its expiry. It hides such fields. */
   @Override
   public List<Bytes> expired(KeyName key, long atMillis) {
+    var names = new ArrayList<Bytes>();
+    long[] bytes = {0};
+    passExpired(key, atMillis, name -> {
+      bytes[0] += name.size();
+      return (names.isEmpty() || bytes[0] <= MAX_EXPIRED_BYTES) && names.add(name) && names.size() < MAX_EXPIRED;
+    });
+    return names;
+  }
+
+  @Override
+  public int countExpired(KeyName key, long atMillis) {
+    return passExpired(key, atMillis, name -> true);
+  }
+
+  /** Returns how many names were taken. The merged path deletes nothing for its expiry, and hides such fields. */
+  private int passExpired(KeyName key, long atMillis, Predicate<Bytes> takes) {
     var state = state(key);
     if (state.summary().nextExpiryMillis() > atMillis || state.copy.origin == KeyCopy.Origin.MERGED) {
-      return List.of();
+      return 0;
     }
     var changes = state.layer().changes;
-    var names = new ArrayList<Bytes>();
-    changes.values().forEach(change -> change.now()
-        .filter(it -> it.expiresAtMillis() != Root.NEVER && it.expiresAtMillis() <= atMillis)
-        .ifPresent(it -> names.add(it.name())));
+    int taken = (int) changes.values().stream().flatMap(change -> change.now().stream())
+        .filter(it -> it.expiresAtMillis() != Root.NEVER && it.expiresAtMillis() <= atMillis).map(KeyElement::name)
+        .takeWhile(takes).count();
     Optional<Selected> next = state.isCleared() || state.copy.summary().nextExpiryMillis() > atMillis
         ? Optional.empty()
         : Optional.of(
             new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, LEAST_PAGE, List.of()));
-    long nameBytes = 0;
-    while (next.isPresent() && names.size() < MOST_EXPIRED) {
+    while (next.isPresent()) {
       var seen = part(state, next.get());
       for (var field : seen.survey().listed()) {
-        if (Summary.expiry(field.record(), state.copy.deleted) > atMillis
-            || (nameBytes > 0 && nameBytes + field.id().size() > MAX_EXPIRED_BYTES)) {
-          return names;
+        boolean isStored = !changes.containsKey(field.id());
+        if (Summary.expiry(field.record(), state.copy.deleted) > atMillis || (isStored && !takes.test(field.name()))) {
+          return taken;
         }
-        if (!changes.containsKey(field.id())) {
-          nameBytes += field.id().size();
-          names.add(field.name());
-        }
+        taken += isStored ? 1 : 0;
       }
       next = Need.Look.after(next.get(), seen);
     }
-    return names;
+    return taken;
   }
 
   @Override

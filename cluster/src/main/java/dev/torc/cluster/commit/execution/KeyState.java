@@ -196,7 +196,7 @@ final class KeyState {
   private long savedBytes;
   private boolean survives;
   /** Whether a purge has found that it is not possible. */
-  private boolean isUnpurgeable;
+  private boolean hasFailedPurge;
   /** What each write of an element supersedes. */
   private VersionVector superseded;
 
@@ -461,8 +461,13 @@ final class KeyState {
 
   /** Fields have ranks of their own, so they cannot be spared. A plain write cannot be part of a purge. */
   boolean mayPurge() {
-    return !isUnpurgeable && !isCleared() && copy.origin != KeyCopy.Origin.MERGED
+    return !isCleared() && copy.origin != KeyCopy.Origin.MERGED
         && (copy.type == ValueType.LIST || copy.type == ValueType.SET || copy.type == ValueType.SORTED_SET);
+  }
+
+  /** The earlier removals that make a purge worth its cost. After a failed one, only a large trim tries again. */
+  int removedForPurge() {
+    return hasFailedPurge ? 0 : layer().removed;
   }
 
   /**
@@ -478,7 +483,7 @@ final class KeyState {
         ? staying(kept, copied, state.deleted(), head.bytes + maxBytes)
         : null;
     if (staying == null) {
-      isUnpurgeable = true;
+      hasFailedPurge = true;
       return false;
     }
     superseded = Purge.superseded(state);

@@ -2,8 +2,12 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Element;
 import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -55,6 +59,19 @@ class PurgeTest {
     ordered("LTRIM a 8 -1");
 
     assertEachReplicaAnswers("LRANGE a 0 -1", "*4 $1 8 $1 9 $6 unseen $4 seen");
+  }
+
+  @Test
+  void aTrimThatKeepsALargeItemIsOneWriteToo() {
+    ordered("RPUSH a" + each(" #") + " " + "v".repeat(20_000));
+    var elements = new ArrayList<Element>();
+    schedule.cluster.watch(step -> {
+      if (EpochStep.within(step) instanceof BatchStep.Prepare it) {
+        it.batch().keys().forEach(part -> elements.addAll(part.writes().elements()));
+      }
+    });
+    ordered("LTRIM a -1 -1");
+    assertThat(elements.stream().map(Element::id).distinct()).hasSize(1);
   }
 
   @Test
