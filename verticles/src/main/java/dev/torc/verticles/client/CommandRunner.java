@@ -50,6 +50,7 @@ import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.server.ServerCommands;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.CoordinatorShell;
+import dev.torc.verticles.loop.NodeMemory;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
@@ -78,6 +79,7 @@ public final class CommandRunner implements CommandHandler {
   private final Invalidations invalidations;
   private final Context context;
   private final Path data;
+  private final NodeMemory memory;
 
   /**
    * Must be called on the event loop.
@@ -90,6 +92,7 @@ public final class CommandRunner implements CommandHandler {
     var config = node.config();
     this.context = vertx.getOrCreateContext();
     this.data = config.data();
+    this.memory = node.memory();
     this.invalidations = node.notifications().invalidations();
     var requests = node.requests(shell);
     this.keys = new KeyCommands(requests, node.clients().blocked(), admission, node.commandLimits(),
@@ -150,7 +153,8 @@ public final class CommandRunner implements CommandHandler {
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
       case ConnectionCommand.ClientTracking request -> invalidations.track(request, connection, context, reply);
-      case ConnectionCommand.Sync request -> new SnapshotSender(this, connection, by, context).start(data, reply);
+      case ConnectionCommand.Sync request ->
+        new SnapshotSender(this, connection, by, memory, context).start(data, reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
       case TransactionCommand request -> scripts.run(request, connection, by, reply);
       case FunctionCommand request -> scripts.run(request, connection, by, reply);

@@ -1,6 +1,7 @@
 package dev.torc.verticles.client;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.cluster.path.port.CommandScope;
@@ -18,7 +19,11 @@ import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.KeyspaceScope;
+import dev.torc.verticles.client.memory.NoRoomException;
+import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Scopes;
+import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.RdbExport;
 import dev.torc.verticles.transfer.RespInput;
@@ -45,14 +50,16 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotSender implements KeyServer {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
-  /** The pages that a snapshot holds are in no budget. So a process sends one snapshot at a time. */
+  /** The page that a snapshot is writing is in no budget. So a process sends one snapshot at a time. */
   private static final Semaphore FREE = new Semaphore(1);
   private static final int CHUNK_BYTES = 128 << 10;
+  private static final int FREE_REPLY_BYTES = 1 << 10;
   private static final int MARK_BYTES = 20;
 
   private final CommandHandler handler;
   private final ClientConnection connection;
   private final ConnectionTerms by;
+  private final NodeMemory memory;
   private final Context context;
   private final Executor steps;
   private final CommandScope.Current scopes = Scopes.ofThread();
@@ -61,7 +68,9 @@ final class SnapshotSender implements KeyServer {
   private boolean hasSent;
 
   /** Must be called on the event loop, as a step of SYNC. */
-  SnapshotSender(CommandHandler handler, ClientConnection connection, ConnectionTerms by, Context context) {
+  SnapshotSender(CommandHandler handler, ClientConnection connection, ConnectionTerms by, NodeMemory memory,
+      Context context) {
+    this.memory = memory;
     this.handler = handler;
     this.connection = connection;
     this.by = by.withVersion(RespVersion.RESP2).withLevels(Optional.of(Level.QUORUM), by.write());
@@ -136,15 +145,45 @@ final class SnapshotSender implements KeyServer {
 
   @Override
   public List<RespValue> call(int database, List<List<Bytes>> commands) {
-    var replies = commands.stream().map(words -> onLoop(reply -> run(database, words, reply))).toList();
-    return replies.stream().map(CompletableFuture::join).map(RespInput::asReceived).toList();
+    var kept = Reservation.forWork(memory);
+    try {
+      var replies = commands.stream()
+          .map(words -> ask(database, words, commands.size() > 1 ? kept : CommandMemory.NONE))
+          .toList();
+      return replies.stream().map(CompletableFuture::join).map(RespInput::asReceived).toList();
+    } finally {
+      context.runOnContext(nothing -> kept.close());
+    }
   }
 
-  private void run(int database, List<Bytes> words, Consumer<RespValue> reply) {
+  /** @param kept counts the reply while it waits for the others of its pipeline */
+  private CompletableFuture<RespValue> ask(int database, List<Bytes> words, CommandMemory kept) {
+    var work = Reservation.forWork(memory);
+    var terms = by.withDatabase(database).withMemory(work);
+    return onLoop(reply -> run(words, terms, answer -> {
+      work.close();
+      reply.accept(counted(answer, kept));
+    })).whenComplete((answer, fault) -> context.runOnContext(nothing -> work.close()));
+  }
+
+  /** After BUSY the scanner asks again. After ERR it reads the key in pages. */
+  private static RespValue counted(RespValue answer, CommandMemory kept) {
+    try {
+      if (ReplyHold.bytesOf(answer) > FREE_REPLY_BYTES) {
+        kept.charge(ReplyHold.bytesOf(answer));
+      }
+      return answer;
+    } catch (NoRoomException full) {
+      return ReplyHold.bytesOf(answer) <= KeyScanner.SMALL_BYTES
+          ? full.reply()
+          : ErrorCode.ERR.error("the reply was dropped: " + full.getMessage());
+    }
+  }
+
+  private void run(List<Bytes> words, ConnectionTerms terms, Consumer<RespValue> reply) {
     var spec = CommandTable.find(words);
     var command = connection.denial(by.identity(), spec, words, AclLog.Moment.TOPLEVEL)
         .<Command>map(denial -> new Command.Refused(denial.error(spec))).orElseGet(() -> parser.parse(words));
-    var terms = by.withDatabase(database).withMemory(CommandMemory.NONE);
     handler.follow(handler.choose(spec, command, terms), new CommandCall(words, command, connection, terms, reply),
         connection);
   }
@@ -155,7 +194,11 @@ final class SnapshotSender implements KeyServer {
     var scope = new CommandScope(scopes) {
       @Override
       public void onFault(Throwable fault) {
-        result.completeExceptionally(fault);
+        if (fault instanceof NoRoomException full) {
+          result.complete(full.reply());
+        } else {
+          result.completeExceptionally(fault);
+        }
       }
     };
     context.runOnContext(nothing -> scope.resume(() -> {

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,7 +25,7 @@ public final class KeyScanner {
   /** The cursor at which a scan begins and ends. */
   public static final String START = "0";
   private static final int KEYS_OF_PAGE = 1_000;
-  private static final long SMALL_BYTES = 256 << 10;
+  public static final long SMALL_BYTES = 256 << 10;
   private static final long PIPELINE_BYTES = 2 << 20;
 
   private final KeyServer server;
@@ -32,6 +33,8 @@ public final class KeyScanner {
   private final Path scratch;
   /** Redis before 7.0 gives only the time that a key has left. */
   private final boolean hasExpiryTimes;
+  /** Whether the server is Torc; null before the first read. */
+  private Boolean hasSparseStrings;
 
   /** @param maxBytes a key with a longer string is unfit */
   public KeyScanner(KeyServer server, int maxBytes) {
@@ -64,7 +67,7 @@ public final class KeyScanner {
 
   /** Passes on those of the keys that exist, in any order. */
   public void read(int database, List<Bytes> names, KeySink sink) {
-    var sizes = server.ask(database, names.stream().map(name -> words("MEMORY", "USAGE", name)).toList());
+    var sizes = server.ask(database, sizeQuestions(database, names));
     var small = new ArrayList<Bytes>();
     long smallBytes = 0;
     for (int i = 0; i < names.size(); i++) {
@@ -81,6 +84,20 @@ public final class KeyScanner {
         smallBytes = 0;
       }
     }
+  }
+
+  /** The zeros of a sparse string take no memory, but its dump has them. */
+  private List<List<Bytes>> sizeQuestions(int database, List<Bytes> names) {
+    if (hasSparseStrings == null) {
+      hasSparseStrings = !Answers.isError(server.askOne(0, "KV.LRANGE", "key", "", "", 0), "ERR");
+    }
+    var types = server.ask(database,
+        hasSparseStrings ? names.stream().map(it -> words("TYPE", it)).toList() : List.of());
+    return IntStream.range(0, names.size())
+        .mapToObj(i -> hasSparseStrings && types.get(i).equals(RespValue.simple("string"))
+            ? words("STRLEN", names.get(i))
+            : words("MEMORY", "USAGE", names.get(i)))
+        .toList();
   }
 
   private void readDumps(int database, List<Bytes> names, KeySink sink) {
