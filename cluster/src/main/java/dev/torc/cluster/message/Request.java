@@ -281,24 +281,6 @@ public sealed interface Request {
       return new Read(key, terms.at(level), ReadBound.of(causality.latestOnly())).withoutValues();
     }
 
-    /**
-     * How many of these plain writes may be replaced by the last one of them. No other one may have more time than it,
-     * or they would fail by its UNTIL.
-     */
-    public static int replaceable(List<Write> writes, long wallMillis) {
-      int count = 0;
-      long latestMillis = Long.MIN_VALUE;
-      for (int i = 0; i < writes.size(); i++) {
-        // All overdue writes fail together.
-        long untilMillis = Math.max(wallMillis - 1, writes.get(i).causality.untilMillis());
-        if (untilMillis >= latestMillis) {
-          latestMillis = untilMillis;
-          count = i + 1;
-        }
-      }
-      return count;
-    }
-
     /** An ordered write in the place of this plain one. */
     public Write ordered() {
       return new Write(key, content, false, Causality.BLIND.until(causality.untilMillis()), terms.at(Level.STRONG));

@@ -4,17 +4,15 @@ import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.WriteQueue;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.requirement.Requirement;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 
@@ -23,18 +21,15 @@ import java.util.SequencedMap;
  * in their answers, and for some seconds the plain writes of that key are sent as ordered requests.
  *
  * <p>
- * A client may send several writes without waiting, and their order must hold. So one such request of a key is open at
- * a time, and a quorum read first brings the earlier writes of this replica to a majority. Of the writes that wait,
- * only the last one is performed, and answers for all.
+ * A client may send several writes without waiting, and their order must hold. So they wait in a {@link WriteQueue},
+ * and a quorum read first brings the earlier writes of this replica to a majority.
  */
 public final class ContendedWrites {
   private static final int MOST_KEYS = 4_096;
 
-  private record Waiting(Request.Write write, ReplyTarget target) {}
-
   /** Until when, in steady time. */
   private final SequencedMap<Key, Long> contended = new LinkedHashMap<>();
-  private final Map<Key, Line> lines = new LinkedHashMap<>();
+  private final Map<Key, WriteQueue> queues = new LinkedHashMap<>();
 
   public void onContended(Key key, Moment now) {
     contended.putLast(key, now.steadyMillis() + StoreAnswer.Locked.CONTENDED_MILLIS);
@@ -52,36 +47,29 @@ public final class ContendedWrites {
     while (!contended.isEmpty() && contended.firstEntry().getValue() <= context.now().steadyMillis()) {
       contended.pollFirstEntry();
     }
-    if (contended.isEmpty() && lines.isEmpty() || !write.isPlain()) {
+    if (contended.isEmpty() && queues.isEmpty() || !write.isPlain()) {
       return false;
     }
     var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-    return lines.containsKey(write.key()) || contended.containsKey(write.key())
+    return queues.containsKey(write.key()) || contended.containsKey(write.key())
         && (write.level() == Level.QUORUM || write.level() == Level.SLOPPY)
         && !replicas.isMoving() && new Place(write.key().slot(), 0, replicas).hasMajority(context::isLive);
   }
 
   public void add(Request.Write write, ReplyTarget target, EventContext context) {
-    var line = lines.get(write.key());
-    if (line == null) {
-      line = new Line(write.key(), write.terms());
-      lines.put(write.key(), line);
-      line.waiting.add(new Waiting(write, target));
-      context.open(line);
-    } else {
-      line.waiting.add(new Waiting(write, target));
-    }
+    var queue = queues.get(write.key());
+    (queue == null ? new OrderedQueue(write) : queue).add(write, target, context);
   }
 
   /** The batch is on a majority. A write with a higher level is answered when a read has brought it there. */
-  private static void answer(Waiting it, Outcome outcome, EventContext context) {
-    var level = it.write.level();
-    int owners = context.ring().preferenceList(it.write.key().slot(), it.write.terms().replicas()).owners();
+  private static void answer(WriteQueue.Waiting it, Outcome outcome, EventContext context) {
+    var level = it.write().level();
+    int owners = context.ring().preferenceList(it.write().key().slot(), it.write().terms().replicas()).owners();
     if (outcome instanceof Outcome.Written written
         && (level.isLocal() || !Level.QUORUM.equals(Requirement.atLeastMajority(level, owners)))) {
       context.open(new AtLevel(it, written));
     } else {
-      context.reply(it.target, outcome);
+      context.reply(it.target(), outcome);
     }
   }
 
@@ -89,9 +77,9 @@ public final class ContendedWrites {
     private final Request.Write write;
     private final Outcome.Written written;
 
-    private AtLevel(Waiting waiting, Outcome.Written written) {
-      super(waiting.target);
-      this.write = waiting.write;
+    private AtLevel(WriteQueue.Waiting waiting, Outcome.Written written) {
+      super(waiting.target());
+      this.write = waiting.write();
       this.written = written;
     }
 
@@ -111,56 +99,34 @@ public final class ContendedWrites {
     }
   }
 
-  private final class Line extends CompositeCoordination {
-    private final Key key;
-    private final Terms terms;
-    private final List<Waiting> waiting = new ArrayList<>();
-    private List<Waiting> sent = List.of();
+  private final class OrderedQueue extends WriteQueue {
+    private final Request.Read read;
 
-    private Line(Key key, Terms terms) {
-      super(new ReplyTarget.None());
-      this.key = key;
-      this.terms = terms;
+    private OrderedQueue(Request.Write first) {
+      super(first.key(), queues);
+      this.read = first.readAt(Level.QUORUM);
     }
 
     @Override
     public void start(EventContext context) {
-      context.open(waiting.getFirst().write.readAt(Level.QUORUM),
-          new ReplyTarget.Part(this));
+      context.open(read, new ReplyTarget.Part(this));
     }
 
+    /** A batch may have to wait for the copy of a moving slot. So the writes that are not applied are plain again. */
     @Override
     public void onPart(Outcome outcome, EventContext context) {
-      if (context.ring().preferenceList(key.slot(), terms.replicas()).isMoving()) {
-        onMoving(outcome, context);
-        return;
+      boolean isMoving = context.ring().preferenceList(read.key().slot(), read.terms().replicas()).isMoving();
+      if (isMoving && outcome instanceof Outcome.Refused) {
+        putBack(0);
       }
-      var answered = sent;
-      var next = waiting.subList(0,
-          Request.Write.replaceable(waiting.stream().map(Waiting::write).toList(), context.now().wallMillis()));
-      sent = List.copyOf(next);
-      next.clear();
-      if (sent.isEmpty()) {
-        lines.remove(key);
-        context.end(this);
-      }
-      answered.forEach(it -> answer(it, outcome, context));
-      if (!sent.isEmpty()) {
-        var last = sent.getLast().write;
-        context.open(last.ordered(), new ReplyTarget.Part(this));
-      }
-    }
-
-    /** A batch may have to wait for the copy of the slot. So the writes that are not applied are plain ones again. */
-    private void onMoving(Outcome outcome, EventContext context) {
-      lines.remove(key);
-      context.end(this);
-      if (outcome instanceof Outcome.Refused) {
-        waiting.addAll(0, sent);
+      running.forEach(it -> answer(it, outcome, context));
+      running.clear();
+      if (isMoving || later.isEmpty()) {
+        close(context);
+        later.forEach(it -> context.openHere(it.write(), it.target()));
       } else {
-        sent.forEach(it -> answer(it, outcome, context));
+        context.open(runPlain(any -> true, context).ordered(), new ReplyTarget.Part(this));
       }
-      waiting.forEach(it -> context.openHere(it.write, it.target));
     }
   }
 }

@@ -1,30 +1,24 @@
 package dev.torc.cluster.coordination.write;
 
-import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.WriteQueue;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 
 /**
  * The writes that this node's store does not stamp, because it is no replica of their key, is slow or is catching up
- * ({@link AskLenders}). Two writes may borrow from different replicas. So one borrowing of a key runs at a time, and
- * later writes wait. Of consecutive plain writes only the last one is performed, and answers for all. Other consecutive
- * writes share a {@link Loan}.
+ * ({@link AskLenders}). Two writes may borrow from different replicas. So they wait in a {@link WriteQueue}.
+ * Consecutive writes that are not plain share a {@link Loan}.
  *
  * <p>
  * A write is forwarded if too few replicas lend, or if its level is above a quorum. One whose context covers segments
@@ -36,21 +30,8 @@ public final class BorrowedWrites {
   private static final int MOST_WRITES = 64;
   private static final long MOST_BYTES = 64 << 10;
 
-  private record Waiting(Request.Write write, ReplyTarget target, long sinceMillis) {
-
-    /** A short wait leaves the write as it is, so that a replica may still combine it with others. */
-    Request.Write within(Request.Write performed, EventContext context) {
-      long waited = context.now().steadyMillis() - sinceMillis;
-      long own = write.terms().timeoutMillis();
-      long millis = own > 0 ? own : context.config().timeoutMillis() + ByteTime.millis(performed.valueBytes());
-      return waited < context.config().speculateAfterMillis()
-          ? performed
-          : performed.within(Math.max(1, millis - waited));
-    }
-  }
-
   private final BiPredicate<Request.Write, EventContext> isContended;
-  private final Map<Key, KeyQueue> queues = new LinkedHashMap<>();
+  private final Map<Key, WriteQueue> queues = new LinkedHashMap<>();
   private int waiting;
 
   /**
@@ -71,13 +52,8 @@ public final class BorrowedWrites {
     if (present == null && !mayBorrow(write, context)) {
       return false;
     }
-    var queue = present == null ? new KeyQueue(write.key()) : present;
-    queue.later.add(new Waiting(write, target, context.now().steadyMillis()));
     waiting++;
-    if (present == null) {
-      queues.put(write.key(), queue);
-      context.open(queue);
-    }
+    (present == null ? new KeyQueue(write.key()) : present).add(write, target, context);
     return true;
   }
 
@@ -104,31 +80,26 @@ public final class BorrowedWrites {
             .anyMatch(node -> !node.equals(context.self()) && context.isLive(node) && !context.isSlow(node)));
   }
 
-  private final class KeyQueue extends CompositeCoordination {
+  private final class KeyQueue extends WriteQueue {
 
     /** The part that answers for all running writes. Under a loan, each write is the part of its index plus 1. */
     private static final int ALL = 0;
 
-    private final Key key;
-    private final Deque<Waiting> later = new ArrayDeque<>(2);
-    private final List<Waiting> running = new ArrayList<>(1);
     private int replicating;
     private boolean needsValues;
 
     private KeyQueue(Key key) {
-      super(new ReplyTarget.None());
-      this.key = key;
+      super(key, queues);
     }
 
     @Override
     public void start(EventContext context) {
-      while (!later.isEmpty() && !mayBorrow(later.peek().write, context)) {
+      while (!later.isEmpty() && !mayBorrow(later.peek().write(), context)) {
         forward(later.poll(), context);
       }
       if (later.isEmpty()) {
-        queues.remove(key);
-        context.end(this);
-      } else if (later.peek().write.isPlain() && !replicas(later.peek().write, context).isMoving()) {
+        close(context);
+      } else if (later.peek().write().isPlain() && !replicas(later.peek().write(), context).isMoving()) {
         borrowDot(context);
       } else {
         borrowActor(context);
@@ -141,19 +112,14 @@ public final class BorrowedWrites {
     }
 
     private boolean joins(Waiting next, EventContext context) {
-      return next != null && next.write.terms().equals(running.getFirst().write.terms())
-          && mayBorrow(next.write, context);
+      return next != null && next.write().terms().equals(running.getFirst().write().terms())
+          && mayBorrow(next.write(), context);
     }
 
     private void borrowDot(EventContext context) {
-      do {
-        running.add(later.poll());
-      } while (joins(later.peek(), context) && later.peek().write.isPlain());
-      if (running.size() > 1) {
-        putBack(Request.Write.replaceable(running.stream().map(Waiting::write).toList(), context.now().wallMillis()));
-      }
-      var last = running.getFirst().within(running.getLast().write, context);
-      if (isContended.test(running.getLast().write, context)) {
+      var replacing = runPlain(next -> joins(next, context), context);
+      var last = running.getFirst().within(replacing, context);
+      if (isContended.test(replacing, context)) {
         context.open(last.ordered(), new ReplyTarget.Part(this, ALL));
       } else {
         context.open(new BorrowDot(last, new ReplyTarget.Part(this, ALL), context));
@@ -163,12 +129,13 @@ public final class BorrowedWrites {
     private void borrowActor(EventContext context) {
       long bytes = 0;
       do {
-        bytes += later.peek().write.valueBytes();
+        bytes += later.peek().write().valueBytes();
         running.add(later.poll());
-      } while (joins(later.peek(), context) && !later.peek().write.keepsExpiry() && running.size() < MOST_WRITES
-          && bytes + later.peek().write.valueBytes() <= MOST_BYTES);
+      } while (joins(later.peek(), context) && !later.peek().write().keepsExpiry() && running.size() < MOST_WRITES
+          && bytes + later.peek().write().valueBytes() <= MOST_BYTES);
       context.open(
-          new BorrowActor(running.stream().map(it -> it.within(it.write, context)).toList(), needsValues, this::onLoan,
+          new BorrowActor(running.stream().map(it -> it.within(it.write(), context)).toList(), needsValues,
+              this::onLoan,
               new ReplyTarget.Part(this, ALL), context));
     }
 
@@ -178,20 +145,20 @@ public final class BorrowedWrites {
       waiting++;
       for (int i = 0; i < running.size(); i++) {
         var it = running.get(i);
-        needsValues = !loan.isEnoughFor(it.write, context);
+        needsValues = !loan.isEnoughFor(it.write(), context);
         if (needsValues) {
           putBack(i);
           break;
         }
-        var answer = loan.stamp(it.write, context);
+        var answer = loan.stamp(it.write(), context);
         if (answer instanceof StoreAnswer.Stored stored) {
           replicating++;
           waiting--;
-          context.open(WriteCoordination.ofStamped(it.within(it.write, context), stored, loan,
+          context.open(WriteCoordination.ofStamped(it.within(it.write(), context), stored, loan,
               new ReplyTarget.Part(this, i + 1), context));
-        } else if (answer instanceof StoreAnswer.Failed failed && !needsQuorum(it.write, failed)) {
+        } else if (answer instanceof StoreAnswer.Failed failed && !needsQuorum(it.write(), failed)) {
           waiting--;
-          context.reply(it.target, Refusals.of(failed));
+          context.reply(it.target(), Refusals.of(failed));
         } else if (i == 0) {
           putBack(1);
           forward(it, context);
@@ -201,13 +168,6 @@ public final class BorrowedWrites {
       }
       loan.endUse(context);
       onReplicated(context);
-    }
-
-    /** The running writes from this index on wait again. */
-    private void putBack(int index) {
-      while (running.size() > index) {
-        later.addFirst(running.removeLast());
-      }
     }
 
     private void onReplicated(EventContext context) {
@@ -221,7 +181,7 @@ public final class BorrowedWrites {
     @Override
     public void onPart(int part, Outcome outcome, EventContext context) {
       if (part != ALL) {
-        context.reply(running.get(part - 1).target, outcome);
+        context.reply(running.get(part - 1).target(), outcome);
         onReplicated(context);
       } else if (outcome.equals(BorrowDot.NEEDS_RECORD)) {
         putBack(0);
@@ -238,8 +198,8 @@ public final class BorrowedWrites {
 
     /** The other nodes return their actors after a round trip to the lender. */
     private static boolean mayWaitForActor(Waiting first, EventContext context) {
-      return context.now().steadyMillis() - first.sinceMillis < context.config().hintAfterMillis()
-          + context.estimates().farthestMillis(replicas(first.write, context).nodes());
+      return context.now().steadyMillis() - first.sinceMillis() < context.config().hintAfterMillis()
+          + context.estimates().farthestMillis(replicas(first.write(), context).nodes());
     }
 
     /** After a refusal nothing is applied, and the writes that wait would meet the same. */
@@ -253,13 +213,13 @@ public final class BorrowedWrites {
         }
       } else {
         waiting -= running.size();
-        running.forEach(it -> context.reply(it.target, outcome));
+        running.forEach(it -> context.reply(it.target(), outcome));
       }
     }
 
     private void forward(Waiting it, EventContext context) {
       waiting--;
-      context.open(it.within(it.write, context), it.target);
+      context.open(it.within(it.write(), context), it.target());
     }
   }
 }

@@ -1,0 +1,79 @@
+package dev.torc.cluster.coordination.operation;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.time.ByteTime;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+
+/**
+ * The writes of one key that the own store does not put in order, because they take a way through other nodes. So one
+ * group of them runs at a time. Of consecutive plain writes only the last one is performed, and answers for all.
+ */
+public abstract class WriteQueue extends CompositeCoordination {
+  public record Waiting(Request.Write write, ReplyTarget target, long sinceMillis) {
+    /** A short wait leaves the write as it is, so that a replica may still combine it with others. */
+    public Request.Write within(Request.Write performed, EventContext context) {
+      long waited = context.now().steadyMillis() - sinceMillis;
+      long own = write.terms().timeoutMillis();
+      long millis = own > 0 ? own : context.config().timeoutMillis() + ByteTime.millis(performed.valueBytes());
+      return waited < context.config().speculateAfterMillis()
+          ? performed
+          : performed.within(Math.max(1, millis - waited));
+    }
+  }
+
+  protected final Deque<Waiting> later = new ArrayDeque<>(2);
+  protected final List<Waiting> running = new ArrayList<>(1);
+  private final Key key;
+  private final Map<Key, WriteQueue> queues;
+
+  /** @param queues has this one from its first write until it is closed */
+  protected WriteQueue(Key key, Map<Key, WriteQueue> queues) {
+    super(new ReplyTarget.None());
+    this.key = key;
+    this.queues = queues;
+  }
+
+  public final void add(Request.Write write, ReplyTarget target, EventContext context) {
+    later.add(new Waiting(write, target, context.now().steadyMillis()));
+    if (queues.putIfAbsent(key, this) == null) {
+      context.open(this);
+    }
+  }
+
+  protected final void close(EventContext context) {
+    queues.remove(key);
+    context.end(this);
+  }
+
+  /**
+   * Lets the next plain writes run, and returns the one that replaces them. No other one has more time than it, or it
+   * would fail by that UNTIL. All overdue writes fail together.
+   */
+  protected final Request.Write runPlain(Predicate<Waiting> joins, EventContext context) {
+    int replaced = 0;
+    long latestMillis = Long.MIN_VALUE;
+    do {
+      running.add(later.poll());
+      long untilMillis = Math.max(context.now().wallMillis() - 1, running.getLast().write.causality().untilMillis());
+      if (untilMillis >= latestMillis) {
+        latestMillis = untilMillis;
+        replaced = running.size();
+      }
+    } while (!later.isEmpty() && later.peek().write.isPlain() && joins.test(later.peek()));
+    putBack(replaced);
+    return running.getLast().write;
+  }
+
+  /** The running writes from this index on wait again. */
+  protected final void putBack(int index) {
+    while (running.size() > index) {
+      later.addFirst(running.removeLast());
+    }
+  }
+}
