@@ -147,7 +147,9 @@ final class Download {
       return rest;
     }
     // Each comparison has one page on its way. So distance divides a collection among several.
-    int parts = Math.clamp(context.farthestMillis(List.of(source)) / MILLIS_OF_COMPARED_PAGE, 1, MAX_PARTS);
+    // Such a page has at least one name, and a page of few records may have very long ones.
+    int parts = Math.clamp(context.farthestMillis(List.of(source)) / MILLIS_OF_COMPARED_PAGE, 1,
+        Math.min(MAX_PARTS, page.records().size()));
     long first = inLeaf.first().number();
     long width = (Math.min(first | Key.LAST_PLACE, inLeaf.end().number()) - first) / parts;
     for (int i = width == 0 ? parts - 1 : 0; i < parts; i++) {
