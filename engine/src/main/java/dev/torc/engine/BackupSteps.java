@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * How a running node is copied. Each step begins when all nodes have completed the one before:
  * <ol>
- * <li>{@link #prepare} writes what is in memory to files. This may take long.
+ * <li>{@link #prepare} writes what is in memory to files, and waits for large batches. This may take long.
  * <li>{@link #hold} stops what would make the copies of the nodes contradict each other
  * ({@link dev.torc.cluster.storage.StepContext#keepsAll}), and waits until the locks of batches have ended. So the
  * writes of each batch are in the records of a majority, or in none.
@@ -36,6 +36,7 @@ public final class BackupSteps {
   public static final String UPLOAD = ".upload";
 
   private static final long LOCKS_MILLIS = HOLD_MILLIS / 2;
+  private static final long LARGE_BATCH_MILLIS = 180_000;
   private static final long LOOK_NANOS = 2_000_000;
 
   /** The name of a copy until it is complete. No name of a backup begins with a dot. */
@@ -73,6 +74,29 @@ public final class BackupSteps {
       }
       open.flush();
     });
+    awaitLargeBatches();
+  }
+
+  /** Their merges would outlast the hold, in which all other batches wait. */
+  private void awaitLargeBatches() {
+    stayPrepared();
+    ledger.performWaiting();
+    if (!ledger.hasPieces()) {
+      return;
+    }
+    long untilMillis = database.now().steadyMillis() + LARGE_BATCH_MILLIS;
+    while (ledger.hasPieces() && database.now().steadyMillis() < untilMillis
+        && !Thread.currentThread().isInterrupted()) {
+      stayPrepared();
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
+    step(Tables::flush);
+    stayPrepared();
+  }
+
+  /** No large batch begins here for the time of a hold. */
+  public void stayPrepared() {
+    database.deferLargeBatches(HOLD_MILLIS);
   }
 
   /** @throws EngineException if a batch still locks a key after half of the hold */

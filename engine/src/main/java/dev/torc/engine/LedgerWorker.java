@@ -80,6 +80,7 @@ public final class LedgerWorker implements LedgerState {
   private volatile LedgerFigures figures = LedgerFigures.NONE;
   private volatile boolean isAwaited;
   private volatile boolean isMerging;
+  private volatile boolean hasPieces;
   private volatile boolean hasTasks;
   private volatile boolean isBroken;
   private volatile boolean stopping;
@@ -104,6 +105,11 @@ public final class LedgerWorker implements LedgerState {
   @Override
   public long overdueAtMillis() {
     return overdueAtMillis;
+  }
+
+  /** As {@link Ledger#hasPieces}. */
+  public boolean hasPieces() {
+    return hasPieces;
   }
 
   @Override
@@ -294,6 +300,7 @@ public final class LedgerWorker implements LedgerState {
     figures = ledger.figures();
     isAwaited = ledger.isAwaited();
     isMerging = ledger.isMerging();
+    hasPieces = ledger.hasPieces();
     hasTasks = ledger.hasTasks();
   }
 

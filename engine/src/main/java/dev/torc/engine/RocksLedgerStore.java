@@ -172,6 +172,11 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   public boolean isInDoubt() { return database.book().isInDoubt(); }
 
   @Override
+  public boolean defersLargeBatches() {
+    return database.defersLargeBatches();
+  }
+
+  @Override
   public boolean keepsAll() {
     return database.keepsAll();
   }

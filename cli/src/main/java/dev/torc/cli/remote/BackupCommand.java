@@ -34,6 +34,7 @@ import picocli.CommandLine.Spec;
 public final class BackupCommand implements Callable<Integer> {
   /** A node may have much to write to a slow disk before it is copied. */
   private static final int PREPARE_MILLIS = 600_000;
+  private static final int MAX_PREPARES = 3;
 
   @Spec
   private CommandSpec spec;
@@ -70,7 +71,13 @@ public final class BackupCommand implements Callable<Integer> {
     var nodes = asked.answer(NodeQuery.ANSWER_MILLIS, NodeQuery::ask).queries(NodeQuery.ANSWER_MILLIS, asked.login());
     var failures = new TreeMap<String, String>();
     // Each step begins when all nodes have completed the one before.
-    askAll(nodes, PREPARE_MILLIS, List.of("KV.BACKUP", "PREPARE", name), failures);
+    // A node stays prepared only for the time of a hold. So a slow round is repeated.
+    long roundMillis = Long.MAX_VALUE;
+    for (int round = 0; round < MAX_PREPARES && roundMillis > BackupSteps.HOLD_MILLIS / 2; round++) {
+      long startMillis = SystemClock.now().steadyMillis();
+      askAll(nodes, PREPARE_MILLIS, List.of("KV.BACKUP", "PREPARE", name), failures);
+      roundMillis = SystemClock.now().steadyMillis() - startMillis;
+    }
     long began = SystemClock.now().steadyMillis();
     askAll(nodes, BackupSteps.HOLD_MILLIS, List.of("KV.BACKUP", "HOLD"), failures);
     askAll(nodes, BackupSteps.HOLD_MILLIS, List.of("KV.BACKUP", "TAKE"), failures);

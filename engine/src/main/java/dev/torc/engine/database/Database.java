@@ -71,6 +71,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private volatile long usedBytes;
   private volatile long maxHintBytes = Long.MAX_VALUE;
   private volatile long keepsUntilMillis = Long.MIN_VALUE;
+  private volatile long defersUntilMillis = Long.MIN_VALUE;
 
   private Database(EngineConfig config, EngineHost host) {
     this.config = config;
@@ -202,6 +203,15 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   /** Begins a hold of this length for a backup ({@link dev.torc.cluster.storage.StepContext#keepsAll}). */
   public void keepAll(long millis) {
     keepsUntilMillis = now().steadyMillis() + millis;
+    deferLargeBatches(millis);
+  }
+
+  public void deferLargeBatches(long millis) {
+    defersUntilMillis = now().steadyMillis() + millis;
+  }
+
+  public boolean defersLargeBatches() {
+    return now().steadyMillis() < defersUntilMillis;
   }
 
   @Override

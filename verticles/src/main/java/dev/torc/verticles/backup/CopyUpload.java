@@ -90,6 +90,7 @@ final class CopyUpload implements Runnable {
   private synchronized void advanceTo(Step next) {
     progress = new Progress(self.id(), next.ordinal(), "", SlotSet.NONE, Optional.empty());
     while (wanted != next) {
+      host.steps().stayPrepared();
       pause(1_000);
     }
   }

@@ -74,7 +74,10 @@ final class OutcomeDelivery {
     } else if (isVoter && votes.isYes(replica)) {
       context.tell(replica, committed(Optional.empty()));
     } else if (!draft.pieces.isEmpty()) {
-      // It must not record the outcome, or a repeated request would count it as a holder of the writes.
+      // The bare outcome frees its keys. If it recorded that, a repeated request would count it as a holder.
+      if (isVoter) {
+        context.tell(replica, committed(Optional.empty()));
+      }
       context.open(new PieceHints(replica, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
     } else if (isVoter && isYesExpected(replica, context)) {
       // An answer to this step would say nothing about the writes.

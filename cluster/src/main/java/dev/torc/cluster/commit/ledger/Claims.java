@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
+import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.HashedKeys;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.BatchStep;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /**
@@ -18,58 +20,47 @@ import java.util.function.LongPredicate;
  * This only guides requests, so it is bounded and not stored.
  */
 final class Claims {
-  private static final int MOST = 64;
+  private static final int MAX_CLAIMS = 128;
   private static final long LONGEST_MILLIS = 60_000;
-  private static final Comparator<Held> OLDEST_FIRST = Comparator
-      .comparingLong(Held::deadlineMillis).thenComparingLong(Held::request);
+  private static final Comparator<Held> PRECEDENCE = Comparator.comparing((Held it) -> it.kind != Conflict.Kind.LONG)
+      .thenComparingLong(Held::deadlineMillis).thenComparingLong(Held::request);
 
   /** A claim may name thousands of keys, so only their hashes are kept. */
-  private record Held(long request, long deadlineMillis, int executor, LongPredicate hasHash, long untilMillis) {
+  private record Held(long request, Conflict.Kind kind, long deadlineMillis, int executor, LongPredicate hasHash,
+      long untilMillis) {
     private boolean has(Key key) {
       return hasHash.test(HashedKeys.hash(key));
     }
   }
 
-  /** The oldest first. */
+  /** Those of long requests come first, and then the older ones. */
   private final List<Held> held = new ArrayList<>();
 
-  void put(BatchStep.Claim claim, Moment now) {
+  /** @param kind of the conflicts that it causes */
+  void put(BatchStep.Claim claim, Conflict.Kind kind, Moment now) {
     held.removeIf(it -> it.request() == claim.request() || it.untilMillis <= now.steadyMillis());
-    if (!claim.keys().isEmpty() && held.size() < MOST) {
+    if (!claim.keys().isEmpty()) {
       long[] hashes = claim.keys().stream().mapToLong(HashedKeys::hash).sorted().toArray();
-      held.add(new Held(claim.request(), claim.deadlineMillis(), claim.executor(),
+      held.add(new Held(claim.request(), kind, claim.deadlineMillis(), claim.executor(),
           hash -> Arrays.binarySearch(hashes, hash) >= 0,
           now.steadyMillis() + Math.min(claim.millis(), LONGEST_MILLIS)));
-      held.sort(OLDEST_FIRST);
+      held.sort(PRECEDENCE);
+      held.subList(Math.min(held.size(), MAX_CLAIMS), held.size()).clear();
     }
   }
 
-  /** Whether this executor claims the key. */
-  boolean hasAny(int executor, Key key, Moment now) {
-    return !held.isEmpty()
-        && held.stream().anyMatch(it -> it.untilMillis > now.steadyMillis() && it.executor() == executor
-            && it.has(key));
-  }
-
-  /** Whether the oldest claim of the key is that of another executor. */
-  boolean isOfOther(int executor, Key key, Moment now) {
+  /**
+   * The conflict of a write, if the first claim of its key is that of another executor. A short request shares its
+   * batch with others. So its claim lets all writes of its executor pass the later claims.
+   */
+  Optional<Conflict.Kind> objection(int executor, Key key, Moment now) {
     for (int i = 0; i < held.size(); i++) {
       var it = held.get(i);
-      if (it.untilMillis > now.steadyMillis() && it.has(key)) {
-        return it.executor() != executor;
+      boolean isOwn = it.executor == executor;
+      if (it.untilMillis > now.steadyMillis() && ((isOwn && it.kind != Conflict.Kind.LONG) || it.has(key))) {
+        return isOwn ? Optional.empty() : Optional.of(it.kind);
       }
     }
-    return false;
-  }
-
-  /** Whether another executor claims the key, for an older request than any for which this one has a claim. */
-  boolean keepFrom(int executor, Key key, Moment now) {
-    for (int i = 0; i < held.size(); i++) {
-      var it = held.get(i);
-      if (it.untilMillis > now.steadyMillis() && (it.executor() == executor || it.has(key))) {
-        return it.executor() != executor;
-      }
-    }
-    return false;
+    return Optional.empty();
   }
 }

@@ -137,6 +137,11 @@ public final class Ledger<T> {
     return tasks.size() > 0;
   }
 
+  /** Whether a large batch is staged or being merged. */
+  public boolean hasPieces() {
+    return !staged.isEmpty();
+  }
+
   public LedgerFigures figures() {
     return entries.figures(voting.differences());
   }
@@ -294,7 +299,7 @@ public final class Ledger<T> {
       }
       case BatchStep.Check check -> voting.check(check, reply, now);
       case BatchStep.PrepareStaged it -> voting.vote(it.prepare(), it.pieces(), reply, now);
-      case BatchStep.Stage piece -> reply.accept(voting.stage(piece, now));
+      case BatchStep.Stage piece -> reply.accept(outcomes.isEarly(piece.batch()) ? LATE : voting.stage(piece, now));
       case BatchStep.LongClaim(var claim) -> reply.accept(voting.claimForLong(claim, now));
       case BatchStep.Claim claim -> {
         voting.claim(claim, now);

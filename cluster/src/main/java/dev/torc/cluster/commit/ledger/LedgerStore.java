@@ -56,4 +56,9 @@ public interface LedgerStore {
 
   /** As {@link StepContext#keepsAll}. */
   boolean keepsAll();
+
+  /** Whether a backup is about to begin, or has begun. It could not wait for the end of a further large batch. */
+  default boolean defersLargeBatches() {
+    return keepsAll();
+  }
 }

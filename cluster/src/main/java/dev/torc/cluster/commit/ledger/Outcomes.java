@@ -82,6 +82,7 @@ final class Outcomes {
     boolean hasVoted = entries.isLocking(end.id());
     if (!hasVoted && end.batch().isEmpty()) {
       keepEarly(end.id());
+      staged.abandon(end.id());
     }
     var keys = hasVoted ? entries.find(end.id()).open.batch().keys() : end.batch().map(Batch::keys).orElse(List.of());
     // A full disk takes the writes only if it has voted for them, or would.

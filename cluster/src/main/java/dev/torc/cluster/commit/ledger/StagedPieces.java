@@ -87,6 +87,13 @@ final class StagedPieces {
     return admits;
   }
 
+  /** The batch is decided without this replica's vote. So no vote may follow, and its keys become free. */
+  void abandon(long id) {
+    if (has(id)) {
+      batches.get(id).untilMillis = Long.MIN_VALUE;
+    }
+  }
+
   private boolean isFresh(long id, Moment now) {
     return batches.get(id).untilMillis > now.steadyMillis();
   }

@@ -49,7 +49,6 @@ final class Voting {
   private final DiskRoom room;
   private final KeyAnchors anchors = new KeyAnchors();
   private final Claims claims = new Claims();
-  private final Claims longClaims = new Claims();
 
   /** The batches that lock keys while the shards read their fingerprints. */
   private final Set<Long> tested = new LinkedHashSet<>();
@@ -77,15 +76,18 @@ final class Voting {
   }
 
   void claim(BatchStep.Claim claim, Moment now) {
-    claims.put(claim, now);
+    claims.put(claim, Conflict.Kind.BUSY, now);
   }
 
   StoreAnswer claimForLong(BatchStep.Claim claim, Moment now) {
-    longClaims.put(claim, now);
+    claims.put(claim, Conflict.Kind.LONG, now);
+    // The claim of a copy has no time. It would hold up the writers of its source while it waits.
+    boolean isDeferred = store.defersLargeBatches() && claim.deadlineMillis() != 0;
     var conflicts = new ArrayList<Conflict>(0);
     for (var key : claim.keys()) {
       locks.onContended(key, now);
-      if (!locks.wideBatches(key).isEmpty() || longClaims.isOfOther(claim.executor(), key, now)) {
+      if (!locks.wideBatches(key).isEmpty() || isDeferred
+          || claims.objection(claim.executor(), key, now).isPresent()) {
         conflicts.add(new Conflict(key, Conflict.Kind.LONG, key.slot()));
       } else if (locks.isLockedForWrite(key)) {
         conflicts.add(new Conflict(key, Conflict.Kind.BUSY, key.slot()));
@@ -154,6 +156,10 @@ final class Voting {
       parts = BatchCodec.readPiece(piece.parts());
     } catch (MalformedException damaged) {
       return UNSTAGED;
+    }
+    if (!staged.has(piece.batch()) && store.defersLargeBatches()) {
+      return new BatchAnswer.Conflicting(
+          parts.stream().limit(1).map(it -> new Conflict(it.key(), Conflict.Kind.LONG, it.anchor())).toList());
     }
     if (!staged.admits(piece.batch(), now)) {
       return UNSTAGED;
@@ -272,11 +278,10 @@ final class Voting {
     for (int i = 0; i < parts.size() && conflicts.size() < MOST_CONFLICTS; i++) {
       var part = parts.get(i);
       var wide = locks.wideBatches(part.key());
-      if (wide.size() > (wide.contains(batch) ? 1 : 0)
-          || (part.isWritten() && longClaims.isOfOther(executor, part.key(), now))) {
+      var claimed = part.isWritten() ? claims.objection(executor, part.key(), now) : Optional.<Conflict.Kind>empty();
+      if (wide.size() > (wide.contains(batch) ? 1 : 0) || claimed.filter(Conflict.Kind.LONG::equals).isPresent()) {
         conflicts.add(new Conflict(part.key(), Conflict.Kind.LONG, part.anchor()));
-      } else if (!locks.isFreeFor(part) || (part.isWritten() && claims.keepFrom(executor, part.key(), now)
-          && !longClaims.hasAny(executor, part.key(), now))) {
+      } else if (!locks.isFreeFor(part) || claimed.isPresent()) {
         conflicts.add(anchors.refuse(part, Conflict.Kind.BUSY, now));
       }
     }

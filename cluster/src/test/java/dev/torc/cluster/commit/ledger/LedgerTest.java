@@ -248,6 +248,26 @@ class LedgerTest {
   }
 
   @Test
+  void thePiecesOfABatchThatOthersHaveCommittedReleaseTheirKeysAtOnce() {
+    var batch = staged(writing());
+    end(batch, Verdict.COMMITTED);
+    assertThat(stage(batch.header().id(), 1, writing())).isInstanceOf(StoreAnswer.Failed.class);
+    assertThat(ledger.ask(voteOn(batch, 1))).isInstanceOf(StoreAnswer.Failed.class);
+    voted(writing());
+  }
+
+  @Test
+  void beforeABackupOnlyANewLargeBatchWaits() {
+    var begun = staged(reading());
+    ledger.defersLargeBatches = true;
+    assertThat(stage(begun.header().id(), 1, reading())).isInstanceOf(StoreAnswer.Confirmed.class);
+    assertThat(ledger.ask(voteOn(begun, 2))).isEqualTo(YES);
+    end(begun, Verdict.ABORTED);
+    assertThat(conflict(stage(99, 0, writing()))).isEqualTo(Conflict.Kind.LONG);
+    voted(writing());
+  }
+
+  @Test
   void thePiecesOfASilentExecutorReleaseTheirKeys() {
     staged(reading());
     assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.LONG);

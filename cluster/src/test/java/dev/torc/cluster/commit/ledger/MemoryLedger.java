@@ -33,6 +33,7 @@ final class MemoryLedger implements LedgerStore {
   final MemoryReplicaStore records = new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(1));
   final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
   long nowMillis = 1_000_000;
+  boolean defersLargeBatches;
   Wholeness wholeness = Wholeness.WHOLE;
   /** A slot that is whole in any case. */
   int wholeSlot = -1;
@@ -162,6 +163,11 @@ final class MemoryLedger implements LedgerStore {
 
   @Override
   public boolean isInDoubt() { return false; }
+
+  @Override
+  public boolean defersLargeBatches() {
+    return defersLargeBatches;
+  }
 
   @Override
   public boolean keepsAll() {
