@@ -596,7 +596,11 @@ public final class Coordinator {
   }
 
   private CoordinatorEvent event(Moment now) {
-    open.estimates().onAwake(now);
+    if (open.size() > 0) {
+      estimates().onBusy(now);
+    } else {
+      estimates().onAwake(now);
+    }
     return new CoordinatorEvent(this, now);
   }
 }

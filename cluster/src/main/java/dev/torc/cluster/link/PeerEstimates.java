@@ -24,6 +24,7 @@ import java.util.List;
  *
  * <p>
  * If this node itself was paused, all answers seem late. So requests from before the end of a pause are not measured.
+ * If it lacks CPU time, each node gets the <i>slack</i> of its {@link LocalHealth}.
  */
 public final class PeerEstimates {
   /** A shorter time would measure pauses of this node. */
@@ -51,12 +52,14 @@ public final class PeerEstimates {
   private final long speculateAfterMillis;
   private final long timeoutMillis;
   private final long quarterTimeoutMillis;
+  private final LocalHealth health;
   private long lastAwake = Long.MIN_VALUE / 2;
   private long awakeSince = Long.MIN_VALUE / 2;
 
   public PeerEstimates(NodeId self, long speculateAfterMillis, long timeoutMillis) {
     nodes.put(self.value(), new PeerEstimate(LATE_ANSWERS_OF_OWN_DISK));
     this.self = self;
+    this.health = new LocalHealth(timeoutMillis);
     this.speculateAfterMillis = speculateAfterMillis;
     this.timeoutMillis = timeoutMillis;
     this.quarterTimeoutMillis = timeoutMillis / 4;
@@ -68,7 +71,22 @@ public final class PeerEstimates {
       awakeSince = now.steadyMillis();
     }
     lastAwake = now.steadyMillis();
+    health.onTime(lastAwake);
   }
+
+  /** The same while an operation is open. The loop then has quick ticks, so a gap between events is a delay. */
+  public void onBusy(Moment now) {
+    health.onOwnStep(now.steadyMillis() - lastAwake, now.steadyMillis());
+    onAwake(now);
+  }
+
+  /** As {@link LocalHealth#slackMillis}. */
+  public long slackMillis() {
+    return health.slackMillis();
+  }
+
+  /** Whether this node lacks CPU time. */
+  public boolean isStarved() { return slackMillis() > 0; }
 
   /** @param mayWait whether the answer may wait for other nodes, as that of a whole operation or of a lock does */
   public void onAsked(NodeId node, boolean mayWait, long askedAt) {
@@ -78,12 +96,20 @@ public final class PeerEstimates {
   public void onAnswer(NodeId node, boolean mayWait, long askedAt, Moment now) {
     var estimate = of(node);
     estimate.onAnswer(mayWait, now.steadyMillis());
-    if (mayWait || askedAt < awakeSince) {
+    if (mayWait) {
       return;
     }
     long millis = now.steadyMillis() - askedAt;
-    long limitMillis = slowAfterMillis(estimate, false);
     long transferMillis = estimate.transferMillis(askedAt);
+    if (node.equals(self)) {
+      health.onOwnStep(millis - transferMillis, now.steadyMillis());
+    } else {
+      health.onPeerStep(node, millis - transferMillis - estimate.distanceMillis(), now.steadyMillis());
+    }
+    if (askedAt < awakeSince) {
+      return;
+    }
+    long limitMillis = slowAfterMillis(estimate, false);
     if (transferMillis == 0) {
       estimate.onStepTime(Math.min(millis, limitMillis));
     }
@@ -137,9 +163,13 @@ public final class PeerEstimates {
     return of(node).receivingBytes;
   }
 
-  /** The peer has answered a ping after this time. */
+  /** The peer has answered a ping after this time. A starved node would take its own delays for distance. */
   public void onRoundTrip(NodeId peer, long micros) {
-    of(peer).pings.onSample(micros);
+    var pings = of(peer).pings;
+    health.onPeerStep(peer, pings.isKnown() ? micros / 1_000 - pings.distanceMillis() : 0, lastAwake);
+    if (!isStarved() || !pings.isKnown() || micros < pings.distanceMicros()) {
+      pings.onSample(micros);
+    }
     of(peer).latestPingMicros = micros;
   }
 
@@ -153,12 +183,13 @@ public final class PeerEstimates {
    * long or congested delays each request, although its bytes arrive.
    */
   public long delayMillis(NodeId node, Moment now) {
-    return Math.max(silentMillis(node, now), of(node).latestPingMicros / 1_000 - 2 * of(node).distanceMillis());
+    return Math.max(silentMillis(node, now),
+        of(node).latestPingMicros / 1_000 - 2 * of(node).distanceMillis() - slackMillis());
   }
 
-  /** The round trip at this moment, by the latest ping or by the wait for a byte. */
+  /** The round trip at this moment, by the latest ping or by the wait for a byte, without the slack. */
   public long latestMillis(NodeId node, Moment now) {
-    return Math.max(quietMillis(node, now), of(node).latestPingMicros / 1_000);
+    return Math.max(quietMillis(node, now), of(node).latestPingMicros / 1_000) - slackMillis();
   }
 
   /** The round-trip time of the network alone. It is 0 for this node, and before the first ping. */
@@ -175,9 +206,9 @@ public final class PeerEstimates {
     return Math.min(RoundTrip.MAX_MILLIS, micros / 1_000);
   }
 
-  /** The time within which the node answers a ping. It includes the variance, and has a ceiling. */
+  /** The time within which the node answers a ping. It includes the variance and the slack, and has a ceiling. */
   public long roundTripMillis(NodeId node) {
-    return of(node).roundTripMillis();
+    return of(node).roundTripMillis() + slackMillis();
   }
 
   /** For how long no byte has arrived while the node owes an answer, also one that is given up; else 0. */
@@ -221,7 +252,7 @@ public final class PeerEstimates {
     var estimate = of(node);
     long maxMillis = estimate.roundTripMillis() + speculateAfterMillis;
     long usualMillis = estimate.steps.isKnown() ? estimate.steps.timeoutMillis(SOONEST_MILLIS) : maxMillis;
-    return Math.min(maxMillis, Math.max(estimate.distanceMillis() + SOONEST_MILLIS, usualMillis));
+    return Math.min(maxMillis, Math.max(estimate.distanceMillis() + SOONEST_MILLIS, usualMillis)) + slackMillis() / 2;
   }
 
   /** The part of {@link #quietMillis} that the round trip does not explain. */
@@ -239,7 +270,8 @@ public final class PeerEstimates {
     long millis = now.steadyMillis() - estimate.transferMillis(Long.MAX_VALUE);
     return estimate.unansweredStepMillis(awakeSince, millis) > slowAfterMillis(estimate, false)
         || estimate.unansweredMillis(awakeSince, millis) > slowAfterMillis(estimate, true)
-        || estimate.quietMillis(awakeSince, now.steadyMillis()) - estimate.roundTripMillis() > quarterTimeoutMillis;
+        || estimate.quietMillis(awakeSince, now.steadyMillis()) - estimate.roundTripMillis() > quarterTimeoutMillis
+            + slackMillis();
   }
 
   /** The node has answered that it is catching up, or that its disk fails. */
@@ -260,7 +292,7 @@ public final class PeerEstimates {
   private long slowAfterMillis(PeerEstimate estimate, boolean mayWait) {
     long maxMillis = Math.max(1, quarterTimeoutMillis);
     long usualMillis = estimate.steps.timeoutMillis(0) - estimate.distanceMillis();
-    return estimate.roundTripMillis()
+    return estimate.roundTripMillis() + slackMillis()
         + (mayWait ? maxMillis : Math.min(maxMillis, Math.max(speculateAfterMillis, 2 * usualMillis)));
   }
 

@@ -42,6 +42,11 @@ public interface TaskContext {
     return 0;
   }
 
+  /** How much later than usual the answers of healthy nodes may come, because this node lacks CPU time. */
+  default long slackMillis() {
+    return 0;
+  }
+
   /**
    * Whether the {@link Scheduler} of each shard of this node has seen no request lately. Otherwise a task keeps few
    * answers on their way, because requests wait while the event loop handles them.

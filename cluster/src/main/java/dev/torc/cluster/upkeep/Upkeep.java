@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
@@ -64,6 +65,7 @@ public final class Upkeep {
   private Ring ring = Ring.empty();
   private int format = Format.CURRENT;
   private ToLongFunction<List<NodeId>> farthestMillis = nodes -> 0;
+  private LongSupplier slackMillis = () -> 0;
   private BooleanSupplier isIdle = () -> true;
   private ToLongFunction<NodeId> receivingBytes = node -> 0;
   private long maxTimeoutMillis;
@@ -89,6 +91,7 @@ public final class Upkeep {
     maxTimeoutMillis = maxMillis;
     receivingBytes = estimates::receivingBytes;
     farthestMillis = estimates::farthestMillis;
+    slackMillis = estimates::slackMillis;
   }
 
   /** @param areShardsIdle answers {@link TaskContext#isIdle}. Until this is called, the node is idle */
@@ -271,6 +274,11 @@ public final class Upkeep {
     @Override
     public boolean isLive(NodeId node) {
       return node.equals(self) || live.contains(node);
+    }
+
+    @Override
+    public long slackMillis() {
+      return slackMillis.getAsLong();
     }
 
     @Override

@@ -73,6 +73,7 @@ public final class CollectionSimulation {
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     Simulation.keepTime(cluster);
+    cluster.clients().expectNoErrorWithoutFaults();
     var workload = clients.apply(cluster);
     for (int i = 0; i < cluster.config().clients(); i++) {
       workload.go();

@@ -67,6 +67,7 @@ public final class Simulation {
   }
 
   private static Result run(SimCluster cluster, List<JudgedWorkload> judged) {
+    cluster.clients().expectNoErrorWithoutFaults();
     var plan = FaultPlan.of(cluster);
     if (cluster.moves() && cluster.kernel().seed() % USERS_EVERY == 0) {
       plan.addUsers();

@@ -60,7 +60,7 @@ public final class LedgerWatch implements BackgroundTask {
       return;
     }
     isReviewing = true;
-    nextReviewMillis = now + REVIEW_MILLIS;
+    nextReviewMillis = now + REVIEW_MILLIS + context.slackMillis() / 8;
     nextForgetMillis = forgets ? now + FORGET_MILLIS : nextForgetMillis;
     context.ask(context.self(), new BatchStep.Review(forgets), TIMEOUT_MILLIS, (answer, later) -> {
       isReviewing = false;
@@ -84,7 +84,7 @@ public final class LedgerWatch implements BackgroundTask {
     recoveries.keySet().retainAll(new TreeSet<>(overdue.stream().map(BatchHeader::id).toList()));
     for (var header : overdue) {
       if (recoveries.size() < MOST_RECOVERIES || recoveries.containsKey(header.id())) {
-        recoveries.computeIfAbsent(header.id(), id -> new Recovery(header)).goOn(context);
+        recoveries.computeIfAbsent(header.id(), id -> new Recovery(header, context.now())).goOn(context);
       }
     }
   }

@@ -9,6 +9,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.Comparator;
 import java.util.List;
@@ -43,11 +44,13 @@ final class Recovery {
 
   private final BatchHeader header;
   private final List<NodeId> replicas;
+  private final long sinceMillis;
   private long greatestBallot;
   private int rounds;
   private long nextMillis = Long.MIN_VALUE;
 
-  Recovery(BatchHeader header) {
+  Recovery(BatchHeader header, Moment now) {
+    this.sinceMillis = now.steadyMillis();
     this.header = header;
     this.replicas = BatchHeader.replicas(header.places());
   }
@@ -55,8 +58,10 @@ final class Recovery {
   /** The lock is still there. Starts another round, unless the last one may still succeed in its two round trips. */
   void goOn(TaskContext context) {
     long now = context.now().steadyMillis();
-    if (now >= nextMillis) {
-      long networkMillis = 2 * context.farthestMillis(replicas);
+    // On a starved node, the outcome of a live executor may only be late.
+    boolean mayBeLate = now - sinceMillis < context.slackMillis() && header.voters().stream().allMatch(context::isLive);
+    if (now >= nextMillis && !mayBeLate) {
+      long networkMillis = 2 * context.farthestMillis(replicas) + context.slackMillis();
       long pause = Math.min(LONGEST_PAUSE_MILLIS,
           Math.max(FIRST_PAUSE_MILLIS, (header.patienceMillis() - networkMillis) / 2) << Math.min(rounds++, 5));
       nextMillis = now + networkMillis + pause + context.random().nextLong(pause);
@@ -123,9 +128,9 @@ final class Recovery {
         end(decided.verdict(), context);
       } else if (answer instanceof BatchAnswer.Preempted preempted) {
         greatestBallot = Math.max(greatestBallot, preempted.ballot() + (SKIPPED_ROUNDS << Integer.SIZE));
-        // The first round knows no ballot. The greater one may be of a process that has ended long ago.
+        // The first round knows no ballot. The greater one may be of a far node, or of a process that has ended.
         if (rounds == 1) {
-          nextMillis = Math.min(nextMillis, context.now().steadyMillis() + networkMillis + 2 * FIRST_PAUSE_MILLIS);
+          nextMillis = Math.min(nextMillis, context.now().steadyMillis() + networkMillis + FIRST_PAUSE_MILLIS / 3);
         }
       }
     }

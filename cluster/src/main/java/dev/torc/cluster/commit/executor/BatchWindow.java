@@ -31,6 +31,7 @@ public final class BatchWindow {
   private static final int ENOUGH_REQUESTS = 32;
 
   private int open;
+  private long openedMillis;
   private int limit = 1;
   /** Batches may hang, so one more round begins after each tick. */
   private boolean hasTicked;
@@ -50,6 +51,7 @@ public final class BatchWindow {
     Arrays.sort(distances);
     limit = Math.clamp(1 + (distances[distances.length / 2] - NOISE_MICROS) / BATCH_EVERY_MICROS, 1, MAX_BATCHES);
     open++;
+    openedMillis = context.now().steadyMillis();
     hasTicked = false;
     expected = 0;
   }
@@ -67,8 +69,9 @@ public final class BatchWindow {
     }
   }
 
-  void onTick() {
-    hasTicked = true;
+  /** On a starved node they are only slow, and further batches would take their CPU time. */
+  void onTick(EventContext context) {
+    hasTicked = context.now().steadyMillis() - openedMillis >= context.estimates().slackMillis();
   }
 
   /** Whether a further request would have no place if each waiting one had a batch of its own. */

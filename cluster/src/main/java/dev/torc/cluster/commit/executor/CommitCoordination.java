@@ -1,7 +1,6 @@
 package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Proposal;
@@ -95,7 +94,7 @@ final class CommitCoordination extends Coordination {
       }
     }
     begunMillis = context.now().steadyMillis();
-    context.wakeAfter(this, header.patienceMillis());
+    context.wakeAfter(this, patienceMillis(context));
     near = NearPath.choose(draft, header.voters(), executor.voters, context);
     if (near == NearPath.AWAITS_OWN_VOTE) {
       prepare(context.self(), context);
@@ -163,7 +162,8 @@ final class CommitCoordination extends Coordination {
   private boolean isLate(NodeId voter, EventContext context) {
     long afterMillis = tookMillis(context) - majorityMillis;
     long farMillis = Voters.farMillis(List.of(voter), context);
-    return majorityMillis >= 0 && afterMillis > Math.max(MIN_LATE_MILLIS, majorityMillis)
+    return majorityMillis >= 0
+        && afterMillis > Math.max(MIN_LATE_MILLIS, majorityMillis) + context.estimates().slackMillis()
         && (farMillis == 0 || afterMillis > farMillis + Voters.LAST_VOTE_MILLIS);
   }
 
@@ -186,7 +186,7 @@ final class CommitCoordination extends Coordination {
       countAcceptances(isLate, context);
     } else if (!votes.done.isEmpty() && draft.hasLevel() && !votes.awaited().isEmpty() && !isLate) {
       // The other answers say which replicas have the writes of the duplicate.
-      await(header.patienceMillis(), context);
+      await(patienceMillis(context), context);
     } else if (!votes.isPossible() || ((votes.hasMajorities() || votes.hasNo()) && !awaitsVotes(isLate, context))) {
       propose(context);
     }
@@ -196,7 +196,7 @@ final class CommitCoordination extends Coordination {
   private boolean awaitsVotes(boolean isLate, EventContext context) {
     if (!draft.pieces.isEmpty()) {
       // A voter that is passed over needs all pieces again, as hints.
-      await(header.patienceMillis() / 2, context);
+      await(patienceMillis(context) / 2, context);
       return !isLate && !votes.awaited().isEmpty();
     }
     if (votes.hasMajorities()
@@ -207,7 +207,7 @@ final class CommitCoordination extends Coordination {
     long tookMillis = tookMillis(context);
     // After a stall, the slow path is faster than the votes were.
     await(Math.max(0, Voters.farMillis(votes.awaited(), context) - tookMillis)
-        + Math.max(Voters.LAST_VOTE_MILLIS, Math.min(tookMillis, header.patienceMillis() / 3)), context);
+        + Math.max(Voters.LAST_VOTE_MILLIS, Math.min(tookMillis, patienceMillis(context) / 3)), context);
     return true;
   }
 
@@ -237,8 +237,8 @@ final class CommitCoordination extends Coordination {
       silentMillis = Math.max(silentMillis, context.estimates().sinceOrderedAnswerMillis(voter, context.now())
           - Voters.farMillis(List.of(voter), context));
     }
-    return context.fitness(voter).keepsUp() && votes.conflicts.stream().allMatch(Conflict::differs)
-        ? Math.max(tookMillis(context), silentMillis) > header.patienceMillis() / 2
+    return votes.conflicts.stream().allMatch(it -> it.differs() && context.fitness(voter).keepsUp())
+        ? Math.max(tookMillis(context), silentMillis) > patienceMillis(context) / 2
         : isLate || silentMillis > tookMillis(context) + Voters.LAST_VOTE_MILLIS;
   }
 
@@ -282,7 +282,7 @@ final class CommitCoordination extends Coordination {
       context.ask(this, acceptor, accept);
     }
     lateAtMillis = NEVER;
-    await(isAlone ? NearPath.ownDiskMillis(executor.voters) : header.patienceMillis() / 2, context);
+    await(isAlone ? NearPath.ownDiskMillis(executor.voters) : patienceMillis(context) / 2, context);
   }
 
   /** The keys stay locked until a recovery begins. So a slow acceptor is worth waiting for until then. */
@@ -329,6 +329,10 @@ final class CommitCoordination extends Coordination {
 
   // ---- Times.
 
+  private long patienceMillis(EventContext context) {
+    return header.patienceMillis() + context.estimates().slackMillis();
+  }
+
   private long tookMillis(EventContext context) {
     return context.now().steadyMillis() - begunMillis;
   }
@@ -358,7 +362,7 @@ final class CommitCoordination extends Coordination {
     }
     boolean asksMore = !isOverdue && draft.replicas.stream().anyMatch(it -> context.isLive(it) && !votes.wasAsked(it));
     isOverdue = true;
-    context.wakeAfter(this, header.patienceMillis() / 2);
+    context.wakeAfter(this, patienceMillis(context) / 2);
     if (near == NearPath.AWAITS_OWN_VOTE) {
       goOn(true, context);
     } else if (asksMore) {

@@ -21,7 +21,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -112,7 +111,7 @@ final class Execution extends CompositeCoordination {
   /** Whether it has waited for a long request. Another executor would do the same. */
   private boolean hasMetLongWork;
 
-  /** The keys at which its runs aside were overtaken, the latest first. */
+  /** The keys at which its runs were overtaken, the latest first. */
   List<Key> contested = List.of();
 
   /** The keys of its last run whose level of writes is above a majority. */
@@ -136,8 +135,8 @@ final class Execution extends CompositeCoordination {
   /** When it has arrived, or has failed last, in steady time. */
   private long triedSinceMillis;
 
-  /** The keys that their replicas keep for it. */
-  private List<Key> claimed = List.of();
+  /** Null unless the replicas keep keys for it. */
+  KeyClaim claim;
   private long arrivedMillis;
   /** When it has arrived, or its last round has ended. */
   private long queuedMillis;
@@ -173,6 +172,11 @@ final class Execution extends CompositeCoordination {
   /** Whether its client's node may send it again with a later deadline. */
   boolean mayTakeLonger() {
     return request.mayTakeLonger() && !mayBeApplied;
+  }
+
+  /** Whether it has come back with more time, but not with that of long work. */
+  boolean isProlonged() {
+    return request.extension() == Request.Extension.FIRST && !request.mayTakeLonger() && !request.sending().isAgain();
   }
 
   /** Whether it has only its first time, and can get that of long work. */
@@ -226,21 +230,30 @@ final class Execution extends CompositeCoordination {
   void onOvertaken(List<Key> lost, EventContext context) {
     long tookMillis = context.now().steadyMillis() - triedSinceMillis;
     triedSinceMillis += tookMillis;
-    if (isAside) {
-      contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
-    } else if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
+    contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
+    if (!isAside && !lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
         && Routes.mayClaim(request.anchor(), context)) {
-      claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
       // If this executor dies, the requests of others must outlast its claim.
       long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
-      claim(claimed, Math.min(mostMillis, 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
+      claim(KeyClaim.ofShort(request, executor.name(), contested,
+          Math.min(mostMillis, 2 * (tookMillis + LONGEST_PAUSE_MILLIS))), context);
     }
   }
 
-  private void claim(List<Key> wanted, long millis, EventContext context) {
-    var claim = new BatchStep.Claim(request.id(), request.deadlineMillis(), executor.name(), wanted,
-        Math.max(0, millis));
-    executor.tellReplicas(claimed, claim, context);
+  /** At the replicas, it replaces the earlier claim of this request. */
+  void claim(KeyClaim next, EventContext context) {
+    if (claim != null) {
+      context.end(claim);
+    }
+    claim = next;
+    context.open(next);
+  }
+
+  void releaseClaim(EventContext context) {
+    if (claim != null) {
+      claim.release(context);
+      claim = null;
+    }
   }
 
   /**
@@ -348,11 +361,17 @@ final class Execution extends CompositeCoordination {
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
-        && (isOverdue(context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
+        && ((isOverdue(context) && !Routes.isOnlyDelayed(keys, context))
+            || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
             || (failures > 0 && Routes.lags(request.anchor(), context)))) {
       refuse(UNANSWERED, context);
-    } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
+    } else if (ageMillis(context) >= timeoutMillis && (request.mayTakeLonger() || isProlonged())
+        && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);
+    } else if (isOnTrial() && !isProlonged() && awaitsBatch() && stage != Stage.IN_BATCH
+        && ageMillis(context) > request.leftMillis() / 3 && Routes.isOnlyDelayed(keys, context)) {
+      // Its batch might outlast its deadline. No batch of this executor has it, so it can still get a later one.
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
     }
   }
 
@@ -435,9 +454,7 @@ final class Execution extends CompositeCoordination {
   private void end(EventContext context) {
     stage = Stage.ANSWERED;
     executor.onAnswered(this, context);
-    if (!claimed.isEmpty()) {
-      claim(List.of(), 0, context);
-    }
+    releaseClaim(context);
     context.end(this);
   }
 

@@ -24,7 +24,6 @@ import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.ByteTime;
@@ -162,11 +161,6 @@ public final class Executor {
     retries.onDiskFailed(now);
   }
 
-  void tellReplicas(List<Key> keys, BatchStep step, EventContext context) {
-    BatchHeader.replicas(keys.stream().map(context::place).toList()).stream().filter(context::isLive)
-        .forEach(replica -> context.tell(replica, step));
-  }
-
   // ---- The queue.
 
   public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
@@ -204,7 +198,7 @@ public final class Executor {
       return;
     }
     waiting.add(execution);
-    isUnsorted |= execution.request.extension() == Request.Extension.FURTHER;
+    isUnsorted |= execution.request.extension() == Request.Extension.FURTHER || execution.isProlonged();
     hasNews = true;
     hasNewReads |= execution.request.onlyReads();
   }
@@ -257,7 +251,7 @@ public final class Executor {
       waiting.stream().filter(it -> it.fetched.bytes() > Outlines.LARGE_BYTES
           && (hasAny(held, it.keys) || longRequests.keepsFrom(it, it.keys))).forEach(it -> it.forgetFetched(context));
     }
-    window.onTick();
+    window.onTick(context);
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
     }

@@ -7,6 +7,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
@@ -39,7 +40,7 @@ public final class KeyClaim extends Coordination {
   }
 
   private final BatchStep.Claim claim;
-  private final Executor own;
+  private final boolean isLong;
   private final BiConsumer<State, EventContext> onDecided;
   private State state = State.PENDING;
 
@@ -55,12 +56,23 @@ public final class KeyClaim extends Coordination {
    * @param executor its batches pass
    * @param onDecided gets {@code BEHIND_LONG_WORK} after each such answer, and {@code GRANTED} once
    */
-  public KeyClaim(long id, long sinceMillis, int executor, List<Key> keys, long timeoutMillis, Executor own,
+  public KeyClaim(long id, long sinceMillis, int executor, List<Key> keys, long timeoutMillis,
+      BiConsumer<State, EventContext> onDecided) {
+    this(new BatchStep.Claim(id, sinceMillis, executor, keys, CLAIM_MILLIS), true, timeoutMillis, onDecided);
+  }
+
+  private KeyClaim(BatchStep.Claim claim, boolean isLong, long timeoutMillis,
       BiConsumer<State, EventContext> onDecided) {
     super(new ReplyTarget.None(), timeoutMillis);
-    this.claim = new BatchStep.Claim(id, sinceMillis, executor, keys, CLAIM_MILLIS);
-    this.own = own;
+    this.claim = claim;
+    this.isLong = isLong;
     this.onDecided = onDecided;
+  }
+
+  /** A short request does not wait for its claim, and does not renew it. */
+  static KeyClaim ofShort(Request.Execute request, int executor, List<Key> keys, long millis) {
+    return new KeyClaim(new BatchStep.Claim(request.id(), request.deadlineMillis(), executor, keys, millis), false,
+        millis, (state, context) -> {});
   }
 
   State state() {
@@ -69,6 +81,12 @@ public final class KeyClaim extends Coordination {
 
   @Override
   public void start(EventContext context) {
+    if (!isLong) {
+      state = State.GRANTED;
+      tell(claim, context);
+      context.end(this);
+      return;
+    }
     context.dropCalls(this);
     places = claim.keys().stream().map(context::place).toList();
     objecting.clear();
@@ -80,8 +98,13 @@ public final class KeyClaim extends Coordination {
   }
 
   private void renew(EventContext context) {
-    own.tellReplicas(claim.keys(), new BatchStep.LongClaim(claim), context);
+    tell(claim, context);
     wakeAfter(RENEW_MILLIS, context);
+  }
+
+  private void tell(BatchStep.Claim told, EventContext context) {
+    BatchHeader.replicas(claim.keys().stream().map(context::place).toList()).stream().filter(context::isLive)
+        .forEach(replica -> context.tell(replica, isLong ? new BatchStep.LongClaim(told) : told));
   }
 
   private void wakeAfter(long millis, EventContext context) {
@@ -146,8 +169,7 @@ public final class KeyClaim extends Coordination {
   /** Also after its end: the replicas keep a claim for some seconds without a renewal. */
   public void release(EventContext context) {
     context.end(this);
-    own.tellReplicas(claim.keys(), new BatchStep.LongClaim(
-        new BatchStep.Claim(claim.request(), claim.deadlineMillis(), claim.executor(), List.of(), 0)), context);
+    tell(new BatchStep.Claim(claim.request(), claim.deadlineMillis(), claim.executor(), List.of(), 0), context);
   }
 
   @Override

@@ -62,8 +62,6 @@ final class LongRequests {
     private Kind kind;
     /** Those that it holds while it has a lane. */
     private Set<Key> keys = Collections.emptySet();
-    /** Null unless it has one. */
-    private KeyClaim claim;
     private int setbacksAtClaim;
     private long notBeforeMillis = Long.MIN_VALUE;
     private long startMillis;
@@ -158,10 +156,7 @@ final class LongRequests {
 
   private void leaveLane(Aside aside, EventContext context) {
     inLanes.remove(aside);
-    if (aside.claim != null) {
-      aside.claim.release(context);
-      aside.claim = null;
-    }
+    aside.execution.releaseClaim(context);
     onKeysFreed();
     executor.onKeysFreed();
   }
@@ -231,27 +226,23 @@ final class LongRequests {
 
   /** The first attempt begins with its claim. It mostly succeeds, and would only lose a round trip. */
   private static boolean awaitsClaim(Aside aside) {
-    return aside.setbacksWithKeys() > 0 && aside.claim != null && aside.claim.state() != KeyClaim.State.GRANTED;
+    var claim = aside.execution.claim;
+    return aside.setbacksWithKeys() > 0 && claim != null && claim.state() != KeyClaim.State.GRANTED;
   }
 
   private void claimIfNeeded(Aside aside, EventContext context) {
     var execution = aside.execution;
     if (aside.keys.isEmpty() || (execution.isOnTrial() && aside.setbacks() == 0)
-        || (aside.claim != null && aside.setbacksAtClaim == aside.setbacks())) {
+        || (execution.claim != null && aside.setbacksAtClaim == aside.setbacks())) {
       return;
-    }
-    if (aside.claim != null) {
-      context.end(aside.claim);
     }
     var request = execution.request;
     long id = request.work() instanceof Work.Publish
         ? Work.Publish.claimId(request.keys().getLast(), request.keys().getFirst())
         : request.id();
     aside.setbacksAtClaim = aside.setbacks();
-    aside.claim = new KeyClaim(id, aside.kind == Kind.PUBLICATION ? 0 : request.sinceMillis(), executor.name(),
-        aside.claimedKeys(), execution.leftMillis(context), executor,
-        (state, later) -> onClaim(aside, state, later));
-    context.open(aside.claim);
+    execution.claim(new KeyClaim(id, aside.kind == Kind.PUBLICATION ? 0 : request.sinceMillis(), executor.name(),
+        aside.claimedKeys(), execution.leftMillis(context), (state, later) -> onClaim(aside, state, later)), context);
   }
 
   private void onClaim(Aside aside, KeyClaim.State state, EventContext context) {

@@ -88,6 +88,7 @@ final class Retries {
         && draft.jobs.stream().anyMatch(job -> leavesNearby(job.id(), votes.conflicts))) {
       executor.routes().onNearbyConflict(context.now());
     }
+    boolean hasShrunk = !votes.done.isEmpty() && !draft.hasLevel();
     var atOnce = new ArrayList<Execution>();
     for (var job : draft.jobs) {
       var execution = job.id();
@@ -95,7 +96,7 @@ final class Retries {
         execution.stage = Execution.Stage.UNDER_WAY;
         execution.failures++;
         execution.lackedVotes |= votes.conflicts.isEmpty() && votes.done.isEmpty();
-        if (!answers(execution, draft, votes, context) && !waits(execution, job.keys(), votes, context)) {
+        if (!answers(execution, draft, votes, context) && !waits(execution, job.keys(), votes, hasShrunk, context)) {
           atOnce.add(execution);
         }
       }
@@ -129,8 +130,12 @@ final class Retries {
         .orElse(Outcome.Uncertain.REPLY_LOST), context);
   }
 
-  /** Whether the request goes to another executor, or waits here before it runs again. */
-  private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
+  /**
+   * Whether the request goes to another executor, or waits here before it runs again.
+   *
+   * @param hasShrunk whether duplicates have failed its batch. They are answered now, so a pause would gain nothing
+   */
+  private boolean waits(Execution execution, List<Key> keys, Votes votes, boolean hasShrunk, EventContext context) {
     var own = votes.conflicts.stream().filter(conflict -> execution.isAside || keys.contains(conflict.key())).toList();
     execution.lostForOthers = own.isEmpty() && !votes.conflicts.isEmpty() && votes.failure.isEmpty();
     if (own.stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG)) {
@@ -164,7 +169,7 @@ final class Retries {
     var repair = own.stream().map(it -> repairs.get(it.key())).filter(Objects::nonNull).findFirst();
     if (repair.isPresent()) {
       await(repair.get(), execution, context);
-    } else if (execution.failures > Executor.QUICK_FAILURES) {
+    } else if (execution.failures > Executor.QUICK_FAILURES && !(hasShrunk && own.isEmpty())) {
       execution.pause(random.nextLong(), context);
     }
     return execution.stage == Execution.Stage.PAUSED;

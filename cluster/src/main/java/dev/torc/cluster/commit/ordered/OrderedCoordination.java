@@ -92,6 +92,7 @@ public final class OrderedCoordination extends Coordination {
   private boolean staysHere;
   /** Whether its sends only use up its id. */
   private boolean isVoiding;
+  private boolean hasInquired;
   private int losses;
   private long sinceMillis;
   private Request.Sending sending = Request.Sending.FIRST;
@@ -224,7 +225,8 @@ public final class OrderedCoordination extends Coordination {
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
     if (sending.isAgain()
         || (!keys.isEmpty() && (noted.isPresent()
-            || (!onlyReads && (routes.usesAnchors(context.now()) || Routes.lags(anchor, context)))))) {
+            || (!onlyReads && (routes.usesAnchors(context.now()) || context.estimates().isStarved()
+                || Routes.lags(anchor, context)))))) {
       send(context);
     } else {
       sendNearby(context);
@@ -380,7 +382,7 @@ public final class OrderedCoordination extends Coordination {
   /** If the executor has cost the request time, later requests avoid it for a while. */
   private void passOver(Request.Sending next, EventContext context) {
     if (context.now().steadyMillis() - sentMillis >= ExecutorWatch.SILENT_MILLIS
-        + context.estimates().distanceMicros(executor) / 1_000) {
+        + context.estimates().distanceMicros(executor) / 1_000 + context.estimates().slackMillis()) {
       context.estimates().onPassedOver(executor, context.now());
     }
     passedOver.add(executor);
@@ -487,8 +489,35 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   protected void finish(Outcome outcome, EventContext context) {
+    if (outcome instanceof Outcome.Uncertain && !outcome.equals(Outcome.Uncertain.REPLY_LOST) && mayInquire(context)) {
+      inquire(context);
+    } else {
+      context.end(this);
+      context.reply(this, shaped.apply(outcome));
+    }
+  }
 
-    context.end(this);
-    context.reply(this, shaped.apply(outcome));
+  private boolean mayInquire(EventContext context) {
+    return !hasInquired && !isLong && once == null && terms.timeoutMillis() == 0 && chosen.isMajority() && !onlyReads
+        && !keys.isEmpty() && context.format() > Format.FOURTH && sending != Request.Sending.AFTER_LOSS
+        && context.now().steadyMillis() < endsAtMillis() + inquiryMillis(context.config()) / 2
+        && Routes.isOnlyDelayed(keys, context);
+  }
+
+  private long inquiryMillis(CoordinatorConfig config) {
+    return Math.clamp(config.maxTimeoutMillis() - timeoutMillis(config), 0, config.maxSkewMillis());
+  }
+
+  /**
+   * Replicas still vote on an id for {@code clock.max-skew} after its deadline. In that time an empty batch finds the
+   * reply, or uses up the id so that the request can begin again.
+   */
+  private void inquire(EventContext context) {
+    hasInquired = true;
+    isVoiding = true;
+    allowUpTo(timeoutMillis(context.config()) + inquiryMillis(context.config()), context.config());
+    noteSending(Request.Sending.AGAIN);
+    isNearby = false;
+    send(context);
   }
 }

@@ -107,7 +107,7 @@ public final class PublicationCoordination extends CompositeCoordination {
     }
     // No executor has this name, so no write passes until the publishing one takes the claim over.
     claim = new KeyClaim(Work.Publish.claimId(asked.from(), asked.to()), 0, ~own.name(), List.of(asked.from()),
-        leftMillis(context), own, (state, later) -> {
+        leftMillis(context), (state, later) -> {
           if (state == KeyClaim.State.GRANTED) {
             read(asked.from(), Selected.NONE, SOURCE, later);
           }

@@ -76,7 +76,7 @@ public final class ExecutorWatch {
   }
 
   private long probeAfterMillis(EventContext context) {
-    return SILENT_MILLIS / 2 + context.estimates().roundTripMillis(executor);
+    return SILENT_MILLIS / 2 + context.estimates().roundTripMillis(executor) - context.estimates().slackMillis() / 2;
   }
 
   private void lookAt(long steadyMillis, EventContext context) {

@@ -122,6 +122,15 @@ public final class Routes {
             && context.estimates().latestMillis(node, context.now()) < maxMillis);
   }
 
+  /**
+   * Whether the cluster is slow without a fault, so that another executor would not be quicker. A moving slot needs the
+   * vote of each owner that stays.
+   */
+  public static boolean isOnlyDelayed(List<Key> keys, EventContext context) {
+    return context.estimates().isStarved() || keys.stream().map(key -> context.place(key).nodes())
+        .anyMatch(nodes -> nodes.isMoving() && nodes.nodes().stream().allMatch(context::isLive));
+  }
+
   /** A node that lags gives its peers a quarter of a timeout. */
   static boolean isHeard(NodeId node, EventContext context) {
     return !node.equals(context.self()) && context.isLive(node)

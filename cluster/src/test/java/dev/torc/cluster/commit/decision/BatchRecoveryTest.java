@@ -95,7 +95,7 @@ class BatchRecoveryTest {
   void aFirstRoundThatIsPreemptedIsSoonFollowedByAGreaterBallot() {
     var patient = new BatchHeader(7, 1, 0, 1_000, 1_000, 3_000, HEADER.places(), NODES);
     var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1),
-        List.of(new Recovery(patient)::goOn));
+        List.of(new Recovery(patient, new Moment(0, 0))::goOn));
     upkeep.onRing(RING, NOW);
     var first = (Effect.Store) SingleEffects.of(upkeep.onTick(NOW)).getFirst();
     upkeep.onStored(new long[] {first.ticket()}, List.of(new BatchAnswer.Preempted(5L << 32)), NOW);
@@ -111,7 +111,7 @@ class BatchRecoveryTest {
   /** What one round decides. The promises arrive in the order of the nodes. */
   private Optional<Verdict> outcome(StoreAnswer... promises) {
     var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1),
-        List.of(new Recovery(HEADER)::goOn));
+        List.of(new Recovery(HEADER, new Moment(0, 0))::goOn));
     upkeep.onRing(RING, NOW);
     NODES.forEach(node -> upkeep.onPeerUp(node, NOW));
     var effects = new ArrayList<>(SingleEffects.of(upkeep.onTick(NOW)));

@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.SimConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -30,6 +31,7 @@ public final class Clients {
   private long requests;
   private long writes;
   private long succeeded;
+  private boolean expectsNoError;
   private long strong;
   private long strongSucceeded;
 
@@ -139,6 +141,7 @@ public final class Clients {
     if (operation != null) {
       long success = outcome instanceof Outcome.Refused || outcome instanceof Outcome.Uncertain ? 0 : 1;
       succeeded += success;
+      checkError(operation, outcome);
       if (isStrong(operation.request)) {
         strong++;
         strongSucceeded += success;
@@ -147,6 +150,21 @@ public final class Clients {
         oracle.onOutcome(operation, outcome);
       }
       cluster.kernel().after(0, () -> operation.then.accept(outcome));
+    }
+  }
+
+  /** If the run has no faults, each error is a failure from now on, unless the request itself is wrong. */
+  public void expectNoErrorWithoutFaults() {
+    expectsNoError = cluster.config().isCalm();
+  }
+
+  /** A disk that stalls for the whole time of a request is a fault. */
+  private void checkError(Operation operation, Outcome outcome) {
+    boolean isError = outcome instanceof Outcome.Uncertain || (outcome instanceof Outcome.Refused it
+        && (it.reason().isOfOneNode() || it.reason() == Outcome.Reason.CONTENTION));
+    if (isError && expectsNoError && operation.startedWell && !operation.isForged) {
+      cluster.violations().check(oracle.wasStalled(operation.startedAt, SimConfig.COORDINATOR.timeoutMillis() / 2),
+          Invariant.RECOVERS, () -> "without faults, " + operation.request + " gets " + outcome);
     }
   }
 

@@ -43,6 +43,15 @@ public final class SimLinks {
     Arrays.fill(silentSince[node], NEVER);
   }
 
+  /** A process that continues sends its overdue heartbeat, also if it is paused again before the next look. */
+  void onResumed(int peer) {
+    for (int node = 0; node < believedUp.length; node++) {
+      if (!cluster.network().isSilent(node, peer) && !cluster.network().isSilent(peer, node)) {
+        silentSince[node][peer] = NEVER;
+      }
+    }
+  }
+
   /** All connections to the node end, because it left the cluster or has started again. */
   public void drop(int leaving) {
     for (int node = 0; node < believedUp.length; node++) {

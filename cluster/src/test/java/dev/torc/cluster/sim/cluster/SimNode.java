@@ -306,6 +306,7 @@ public final class SimNode {
   }
 
   public void resume() {
+    cluster.links().onResumed(index);
     paused = false;
     var waiting = List.copyOf(backlog);
     backlog.clear();
