@@ -72,6 +72,7 @@ busy_samples() {
 6 compat-tests/LargeDataTest memory.seed=$seed memory.shape=$shape
 6 compat-tests/LargeDataUpkeepTest memory.seed=$seed memory.shape=$(one_of slot-string one-{stream,zset} few-list)
 6 compat-tests/ExtremeCommandsTest extreme.first=$seed
+6 compat-tests/ActivityPairsTest pairs.seed=$seed
 6 engine/DiskFaultTest disk.seed=$seed
 2 engine/AgeTest age.seed=$seed
 2 compat-tests/RedisSuiteTest #theSlowTestsOfRedisPass redis.seed=$seed
