@@ -77,4 +77,13 @@ class LargeElementsTest {
       assertThat(model.ask(asked)).as(asked).isEqualTo(whole.ask(asked));
     }
   }
+
+  @Test
+  void aPageOfSortWithoutSortingReadsOnlyItsElements() {
+    model.execute("RPUSH k a b c");
+    model.repeat(60, "RPUSH k " + LARGE);
+    assertThat(model.ask("LRANGE k 0 -1")).startsWith("-ERR");
+    assertThat(model.ask("SORT k BY nosort LIMIT 1 1")).isEqualTo("b");
+    assertThat(model.ask("SORT k BY nosort DESC LIMIT 62 5")).isEqualTo("a");
+  }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** What the options of SORT make of the elements. */
@@ -25,7 +26,7 @@ public record Sorter(Sorting options) {
    */
   public Optional<List<Bytes>> sort(List<Bytes> elements, Function<Reference, Optional<Bytes>> values) {
     if (!options.isSorted()) {
-      return Optional.of(limited(options.isDescending() ? elements.reversed() : elements));
+      return Optional.of(page(elements.size(), elements::subList));
     }
     var by = options.by();
     var keyed = new ArrayList<Keyed>(elements.size());
@@ -41,7 +42,7 @@ public record Sorter(Sorting options) {
         ? Comparator.comparing((Keyed one) -> one.value.orElse(null), Comparator.nullsFirst(Comparator.naturalOrder()))
         : Comparator.comparingDouble(Keyed::number).thenComparing(Keyed::element);
     keyed.sort(options.isDescending() ? order.reversed() : order);
-    return Optional.of(limited(keyed.stream().map(Keyed::element).toList()));
+    return Optional.of(keyed.subList(from(keyed.size()), to(keyed.size())).stream().map(Keyed::element).toList());
   }
 
   /** An element with the value by which it is sorted. */
@@ -52,11 +53,23 @@ public record Sorter(Sorting options) {
     return number.isPresent() && value.size() > 0 ? Optional.of(number.getAsDouble() + 0.0) : Optional.empty();
   }
 
-  private List<Bytes> limited(List<Bytes> elements) {
-    int from = (int) Math.min(Math.max(0, options.offset()), elements.size());
-    long count = options.count();
-    int to = count < 0 ? elements.size() : (int) Math.min(from + Math.min(count, elements.size()), elements.size());
-    return elements.subList(from, to);
+  /**
+   * The elements within the limit, without sorting.
+   *
+   * @param range reads the elements from one rank to before another
+   */
+  public List<Bytes> page(int size, BiFunction<Integer, Integer, List<Bytes>> range) {
+    return options.isDescending()
+        ? range.apply(size - to(size), size - from(size)).reversed()
+        : range.apply(from(size), to(size));
+  }
+
+  private int from(int size) {
+    return Math.clamp(options.offset(), 0, size);
+  }
+
+  private int to(int size) {
+    return options.count() < 0 ? size : from(size) + (int) Math.min(options.count(), size - from(size));
   }
 
   /** What to return for the sorted elements: one value for each GET, empty if it does not exist. */

@@ -10,6 +10,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
+import java.util.List;
 import java.util.Optional;
 
 /** SORT and SORT_RO. */
@@ -22,12 +23,12 @@ public record Sorts(CommandRun run) {
     var root = run.read(key);
     var type = root.map(Root::type).orElse(ValueType.LIST);
     CommandError.unless(!type.isString() && type != ValueType.HASH, Errors.WRONG_TYPE);
-    var elements = run.collection(key, root, type).all().stream()
-        .map(element -> type == ValueType.LIST ? element.value() : element.name()).toList();
+    var collection = run.collection(key, root, type);
     var sorting = sort.sorting(type, run.input().isInScript());
-    run.keyspace().onWork(sorting.isSorted() ? elements.size() : 0);
     var sorter = new Sorter(sorting);
-    var sorted = sorter.sort(elements, this::value).orElseThrow(() -> new CommandError(Errors.SORT_NUMBERS));
+    var sorted = !sorting.isSorted() && (type == ValueType.LIST || type == ValueType.SORTED_SET)
+        ? sorter.page(collection.count(), (from, to) -> texts(collection.range(from, to), type))
+        : sorted(texts(collection.all(), type), sorter);
     long gets = sorting.gets().size();
     run.count(gets * sorted.size(), gets * sorted.stream().mapToLong(Bytes::size).sum());
     var values = sorter.values(sorted, this::value);
@@ -35,6 +36,15 @@ public record Sorts(CommandRun run) {
         values.stream().map(value -> KeyElement.item(Bytes.EMPTY, value.orElse(Bytes.EMPTY))).toList(),
         "sortstore")).orElseGet(() -> RespValue.array(
             values.stream().map(value -> value.map(RespValue::bulk).orElse(RespValue.NIL)).toList()));
+  }
+
+  private List<Bytes> sorted(List<Bytes> elements, Sorter sorter) {
+    run.keyspace().onWork(sorter.options().isSorted() ? elements.size() : 0);
+    return sorter.sort(elements, this::value).orElseThrow(() -> new CommandError(Errors.SORT_NUMBERS));
+  }
+
+  private static List<Bytes> texts(List<KeyElement> elements, ValueType type) {
+    return elements.stream().map(element -> type == ValueType.LIST ? element.value() : element.name()).toList();
   }
 
   /** A key of another type has no value. */
@@ -47,8 +57,7 @@ public record Sorts(CommandRun run) {
     var root = run.whole(key, run.read(key)).filter(it -> it.type() == type);
     var value = type == ValueType.STRING
         ? root.map(Root::value)
-        : run.collection(key, root, type).find(reference.field().get())
-            .filter(field -> !run.hasPassed(field.expiresAtMillis())).map(KeyElement::value);
+        : run.collection(key, root, type).find(reference.field().get()).map(KeyElement::value);
     return value.map(run::counted);
   }
 }
