@@ -103,6 +103,8 @@ public sealed interface Outcome {
    * The executor has applied nothing, because it needs the time for so many bytes more. Only the coordinator gets this.
    */
   record LacksTime(long bytes) implements Outcome {
+    /** The request needs the longest time of a short one. */
+    public static final LacksTime FOR_ANY_BYTES = new LacksTime(1L << 40);
     /** The request is long, or waits for a long one. */
     public static final LacksTime FOR_LONG_WORK = new LacksTime(1L << 41);
   }

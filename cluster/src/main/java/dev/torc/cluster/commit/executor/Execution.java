@@ -36,8 +36,6 @@ import java.util.stream.Stream;
 final class Execution extends CompositeCoordination {
   /** A request that has lost two executors may have ended these nodes. So it gets little memory on this one. */
   private static final long BYTES_AFTER_LOSS = 4 << 20;
-  /** More than any request gets time for. */
-  private static final long ANY_BYTES = 1L << 40;
   private static final long LONGEST_PAUSE_MILLIS = 100;
   /** A request that has waited so long for a long one asks for the time of long work. */
   private static final long SHORT_WAIT_MILLIS = 200;
@@ -335,7 +333,7 @@ final class Execution extends CompositeCoordination {
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     if (outcome.equals(GatherCoordination.REPAIRING) && mayTakeLonger()) {
-      answer(new Outcome.LacksTime(ANY_BYTES), context);
+      answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     } else if (!(outcome instanceof Outcome.Gathered)) {
       refuse(trouble, context);
     } else if (result != null) {
@@ -371,7 +369,7 @@ final class Execution extends CompositeCoordination {
     } else if (isOnTrial() && !isProlonged() && awaitsBatch() && stage != Stage.IN_BATCH
         && ageMillis(context) > request.leftMillis() / 3 && Routes.isOnlyDelayed(keys, context)) {
       // Its batch might outlast its deadline. No batch of this executor has it, so it can still get a later one.
-      answer(new Outcome.LacksTime(ANY_BYTES), context);
+      answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     }
   }
 
@@ -488,7 +486,7 @@ final class Execution extends CompositeCoordination {
       return;
     }
     if (awaitsRepair && stage != Stage.IN_BATCH && mayTakeLonger()) {
-      answer(new Outcome.LacksTime(ANY_BYTES), context);
+      answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
       return;
     }
     refuseForTrouble(within(context), context);
@@ -506,7 +504,7 @@ final class Execution extends CompositeCoordination {
     if ((isAside || hasMetLongWork) && isOnTrial() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_LONG_WORK, context);
     } else if (mayTakeLonger() && stage != Stage.IN_BATCH) {
-      answer(new Outcome.LacksTime(ANY_BYTES), context);
+      answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     } else {
       if (isAside && callsScripts && !request.mayTakeLonger()) {
         context.announce(Effect.Event.SCRIPT_OVERDUE);

@@ -103,7 +103,7 @@ public final class ContendedWrites {
     private final Request.Read read;
 
     private OrderedQueue(Request.Write first) {
-      super(first.key(), queues);
+      super(first, queues);
       this.read = first.readAt(Level.QUORUM);
     }
 

@@ -92,6 +92,8 @@ public final class OrderedCoordination extends Coordination {
   private boolean staysHere;
   /** Whether its sends only use up its id. */
   private boolean isVoiding;
+  /** The time that it asks for afterwards. */
+  private Outcome.LacksTime lacked = Outcome.LacksTime.FOR_ANY_BYTES;
   private boolean hasInquired;
   private int losses;
   private long sinceMillis;
@@ -416,7 +418,7 @@ public final class OrderedCoordination extends Coordination {
       case Outcome.Executed it when isVoiding && it.reply().size() == 0 -> {
         isVoiding = false;
         sending = Request.Sending.FIRST;
-        prolong(Outcome.LacksTime.FOR_LONG_WORK, context);
+        prolong(lacked, context);
       }
       case Outcome.Executed it -> {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
@@ -431,6 +433,7 @@ public final class OrderedCoordination extends Coordination {
         passOver(Request.Sending.AGAIN, context);
       case Outcome.LacksTime it when mayBeApplied() && once == null -> {
         isVoiding = true;
+        lacked = it;
         send(context);
       }
       case Outcome.LacksTime it -> prolong(it, context);
