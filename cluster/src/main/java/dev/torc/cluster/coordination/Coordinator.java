@@ -290,7 +290,7 @@ public final class Coordinator {
     } else if (asked instanceof Request.Read read) {
       stalenessBounds.copies().onRead(read, event.now.steadyMillis());
       var reader = new ReplyTarget.Reader(request, read);
-      if (!reads.isJoined(read, reader, event)) {
+      if (!reads.isJoined(reader, event)) {
         event.open(read, reader);
       }
     } else {

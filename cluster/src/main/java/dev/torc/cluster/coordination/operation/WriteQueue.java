@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * The writes of one key that the own store does not put in order, because they take a way through other nodes. So one
- * group of them runs at a time. Of consecutive plain writes only the last one is performed, and answers for all.
+ * The writes that wait for an earlier one of their key. Of consecutive plain writes only the last one is performed, and
+ * answers for all. This equals a history in which each of them was replaced at once, before any client read it.
  */
 public abstract class WriteQueue extends CompositeCoordination {
   public record Waiting(Request.Write write, ReplyTarget target, long sinceMillis) {
@@ -32,10 +32,10 @@ public abstract class WriteQueue extends CompositeCoordination {
   private final Key key;
   private final Map<Key, WriteQueue> queues;
 
-  /** @param queues has this one from its first write until it is closed */
-  protected WriteQueue(Key key, Map<Key, WriteQueue> queues) {
-    super(new ReplyTarget.None());
-    this.key = key;
+  /** @param queues has this one from its first write on, while it takes further ones */
+  protected WriteQueue(Request.Write first, Map<Key, WriteQueue> queues) {
+    super(new ReplyTarget.None(), first.terms().timeoutMillis());
+    this.key = first.key();
     this.queues = queues;
   }
 
@@ -47,7 +47,7 @@ public abstract class WriteQueue extends CompositeCoordination {
   }
 
   protected final void close(EventContext context) {
-    queues.remove(key);
+    queues.remove(key, this);
     context.end(this);
   }
 

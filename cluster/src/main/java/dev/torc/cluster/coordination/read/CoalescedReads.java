@@ -1,79 +1,138 @@
 package dev.torc.cluster.coordination.read;
 
-import dev.torc.cluster.coordination.operation.Coalescing;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.version.Context;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Clients that read the same key at the same time share one read.
+ * Clients that read the same key at the same time share one read. So a hot key costs the replicas no more than a key
+ * with one client.
+ *
+ * <p>
+ * A request only shares a read that starts after it has arrived. So later requests wait for the running read, unless
+ * that is late. A request that comes alone costs one entry in a table, and no memory.
  *
  * <p>
  * Their requests must be equal: the same key, level, N, timeout, bound on the age, and elements. Only the contexts that
  * the answers must cover may differ. If the shared answer does not cover the context of a client, this client's request
  * is then performed alone.
  */
-public final class CoalescedReads extends Coalescing<Request.Read> {
-  @Override
-  protected Request.Read request(ReplyTarget target) {
-    return ((ReplyTarget.Reader) target).read();
+public final class CoalescedReads {
+  /** The first receiver of each running read, by its place. */
+  private final LongTable<ReplyTarget.Reader> running = new LongTable<>();
+  private final LongTable<Group> next = new LongTable<>();
+  private int waiting;
+
+  /** How many requests wait. */
+  public int waiting() {
+    return waiting;
   }
 
-  @Override
-  protected long place(Request.Read read) {
+  /** Whether the request waits for a read that it shares. Otherwise the caller starts it now. */
+  public boolean isJoined(ReplyTarget.Reader reader, EventContext context) {
+    long place = place(reader.read());
+    var present = running.find(place);
+    if (present == null) {
+      running.put(place, reader);
+      return false;
+    }
+    if (!canShare(present.read(), reader.read())) {
+      return false;
+    }
+    if (next.find(place) == null) {
+      next.put(place, new Group(reader.read()));
+      context.open(next.find(place));
+    }
+    next.find(place).readers.add(reader);
+    waiting++;
+    return true;
+  }
+
+  /** The receiver has the outcome of its request. */
+  @SuppressWarnings("ReferenceEquality")
+  public void onAnswered(ReplyTarget.Reader reader, EventContext context) {
+    long place = place(reader.read());
+    if (running.find(place) == reader) {
+      running.remove(place);
+      if (next.size() > 0 && next.find(place) instanceof Group group) {
+        group.onWake(context);
+      }
+    }
+  }
+
+  /** Requests that may share a read have the same place. Few others have it. */
+  private static long place(Request.Read read) {
     return read.selected() instanceof Selected.Ids some && !some.ids().isEmpty()
         ? read.key().position() ^ some.ids().getFirst().hashCode() * SplitMix64.GAMMA
         : read.key().position();
   }
 
-  @Override
-  protected Terms terms(Request.Read read) {
-    return read.terms();
-  }
-
-  @Override
-  protected boolean canShare(Request.Read one, Request.Read other) {
+  private static boolean canShare(Request.Read one, Request.Read other) {
     return one.key().equals(other.key()) && one.terms().equals(other.terms())
         && one.selected().equals(other.selected()) && withoutContext(one.bound()).equals(withoutContext(other.bound()));
   }
 
   private static ReadBound withoutContext(ReadBound bound) {
-    return bound.after().isNothing() && bound.provesReaped() == 0
-        ? bound
-        : bound.covering(Context.NOTHING, 0);
+    return bound.after().isNothing() && bound.provesReaped() == 0 ? bound : bound.covering(Context.NOTHING, 0);
   }
 
-  @Override
-  protected Request.Read shared(List<Request.Read> requests) {
-    var first = requests.getFirst();
-    return new Request.Read(first.key(), first.terms(), withoutContext(first.bound()), first.selected());
-  }
+  /** Requests that wait, and later the read that they share. */
+  private final class Group extends CompositeCoordination {
+    private final Request.Read shared;
+    private final List<ReplyTarget.Reader> readers = new ArrayList<>();
+    private boolean hasBegun;
 
-  @Override
-  protected Request.Read atMost(long millis, Request.Read read) {
-    return new Request.Read(read.key(), read.terms().within(millis), read.bound(), read.selected());
-  }
+    private Group(Request.Read first) {
+      super(new ReplyTarget.None(), first.terms().timeoutMillis());
+      this.shared = new Request.Read(first.key(), first.terms(), withoutContext(first.bound()), first.selected());
+    }
 
-  @Override
-  protected boolean isOutcomeOf(Request.Read read, Outcome outcome) {
-    return !(outcome instanceof Outcome.Found found)
-        || read.bound().after().isCoveredBy(found.record().version());
-  }
+    @Override
+    public void start(EventContext context) {
+      context.wakeAfter(this, context.config().speculateAfterMillis());
+    }
 
-  @Override
-  protected Outcome performedButRefused() {
-    throw new IllegalStateException("no read is handed on");
-  }
+    @Override
+    public void onWake(EventContext context) {
+      if (!hasBegun) {
+        hasBegun = true;
+        next.remove(place(shared));
+        running.put(place(shared), readers.getFirst());
+        context.open(shared.terms().timeoutMillis() == 0 ? shared : timed(shared, context), new ReplyTarget.Part(this));
+      }
+    }
 
-  @Override
-  protected void perform(Request.Read read, ReplyTarget target, EventContext context) {
-    context.open(read, target);
+    private Request.Read timed(Request.Read read, EventContext context) {
+      return new Request.Read(read.key(), read.terms().within(leftMillis(context)), read.bound(), read.selected());
+    }
+
+    @Override
+    public void onPart(Outcome outcome, EventContext context) {
+      context.end(this);
+      waiting -= readers.size();
+      onAnswered(readers.getFirst(), context);
+      for (var reader : readers) {
+        if (outcome instanceof Outcome.Found it && !reader.read().bound().after().isCoveredBy(it.record().version())) {
+          context.open(timed(reader.read(), context), reader);
+        } else {
+          context.reply(reader, outcome);
+        }
+      }
+    }
+
+    /** The shared read has a timeout of its own, and always has an outcome. */
+    @Override
+    public void onTimeout(EventContext context) {
+      onWake(context);
+    }
   }
 }

@@ -53,7 +53,7 @@ public final class BorrowedWrites {
       return false;
     }
     waiting++;
-    (present == null ? new KeyQueue(write.key()) : present).add(write, target, context);
+    (present == null ? new KeyQueue(write) : present).add(write, target, context);
     return true;
   }
 
@@ -88,8 +88,8 @@ public final class BorrowedWrites {
     private int replicating;
     private boolean needsValues;
 
-    private KeyQueue(Key key) {
-      super(key, queues);
+    private KeyQueue(Request.Write first) {
+      super(first, queues);
     }
 
     @Override

@@ -203,6 +203,9 @@ public final class WriteCoordination extends Coordination {
     }
   }
 
+  /** Whether this coordinator has begun no later write of the key. */
+  boolean isLastOfKey() { return place.isLast(); }
+
   /** Whether there are enough live fallbacks. */
   private boolean hasEnoughFallbacks(int live, EventContext context) {
     return write.level().countsHints() && !replicas.isMoving()

@@ -97,6 +97,16 @@ class CoalescedWriteTranscriptTest extends Transcript {
   }
 
   @Test
+  void aRefusedWriteIsNotRepeatedAboveALaterOneOfItsClient() {
+    ask(1, plain("a"));
+    ask(2, plain("b"));
+    afterMillis(LATE + 8);
+    ask(3, plain("c"));
+    afterMillis(LATE + 8);
+    says(stores(4, failed(Cause.BUSY, "busy")), reply(2, new Outcome.Refused(Reason.BUSY, "busy")));
+  }
+
+  @Test
   void writesDoNotWaitForALateOne() {
     ask(1, plain("a"));
     ask(2, plain("b"));
