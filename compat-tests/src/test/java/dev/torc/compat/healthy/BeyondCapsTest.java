@@ -42,10 +42,10 @@ class BeyondCapsTest {
   /** The names have 10 MB, and one command deletes 8 MB. */
   @Test
   void noCommandSeesAnExpiredField() {
-    var fill = "for i = 1, 100 do redis.call('HSETEX', KEYS[1], 'PX', 1, 'FIELDS', 1, i .. string.rep('x', 1e5), 'v') end";
+    var fill = "for i = 1, 100 do redis.call('HSETEX', KEYS[1], 'PX', 1, 'FIELDS', 1, i .. string.rep('x', 1e5), 'v')";
     try (var socket = cluster.connect(0, 120_000)) {
       socket.call("HSET", "h", "lasting", "v");
-      assertThat(socket.call("EVAL", fill + " return 1", "1", "h")).isEqualTo(1L);
+      assertThat(socket.call("EVAL", fill + " end return 1", "1", "h")).isEqualTo(1L);
       assertThat(socket.call("HLEN", "h")).isEqualTo(1L);
     }
   }

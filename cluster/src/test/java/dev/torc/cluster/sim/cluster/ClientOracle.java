@@ -362,12 +362,15 @@ public final class ClientOracle {
 
   /** @param timeoutMillis after which the request has ended */
   public boolean wasStalled(long startedAt, long timeoutMillis) {
+    long millis = cluster.kernel().now() - startedAt;
+    return millis >= timeoutMillis && millis - stalledMillis(startedAt) <= UNSTALLED_MILLIS;
+  }
+
+  /** For how long some disk has stalled since then. */
+  long stalledMillis(long startedAt) {
     var stalls = new BitSet();
     cluster.nodes().forEach(node -> stalls.or(node.disk().stalls()));
-    long now = cluster.kernel().now();
-    long millis = now - startedAt;
-    return millis >= timeoutMillis
-        && millis - stalls.get((int) startedAt, (int) now).cardinality() <= UNSTALLED_MILLIS;
+    return stalls.get((int) startedAt, (int) cluster.kernel().now()).cardinality();
   }
 
   /** @param isGone whether all nodes that held the write for certain may have lost it */

@@ -5,7 +5,6 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.sim.kernel.SimConfig;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -158,12 +157,18 @@ public final class Clients {
     expectsNoError = cluster.config().isCalm();
   }
 
-  /** A disk that stalls for the whole time of a request is a fault. */
+  /**
+   * Disks that stall for half of a timeout are a fault. An ordered request may wait for the copy of its slot up to the
+   * longest timeout, which is a second here and a minute on real nodes.
+   */
   private void checkError(Operation operation, Outcome outcome) {
     boolean isError = outcome instanceof Outcome.Uncertain || (outcome instanceof Outcome.Refused it
         && (it.reason().isOfOneNode() || it.reason() == Outcome.Reason.CONTENTION));
     if (isError && expectsNoError && operation.startedWell && !operation.isForged) {
-      cluster.violations().check(oracle.wasStalled(operation.startedAt, SimConfig.COORDINATOR.timeoutMillis() / 2),
+      var config = cluster.coordinatorConfig();
+      boolean mayAwaitCopy = cluster.moves() && isStrong(operation.request)
+          && cluster.kernel().now() - operation.startedAt >= config.maxTimeoutMillis() * 9 / 10;
+      cluster.violations().check(mayAwaitCopy || oracle.stalledMillis(operation.startedAt) >= config.timeoutMillis() / 2,
           Invariant.RECOVERS, () -> "without faults, " + operation.request + " gets " + outcome);
     }
   }
