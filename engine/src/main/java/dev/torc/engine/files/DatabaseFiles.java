@@ -110,6 +110,11 @@ public record DatabaseFiles(Path place) {
     }
 
     @Override
+    public int wantedBytes() {
+      return 0;
+    }
+
+    @Override
     public void onRecord(byte[] record) {
       isLast &= !isFound;
     }

@@ -31,6 +31,9 @@ public final class LogFile {
 
   /** Receives the content of a file in its order. */
   public interface Visitor {
+    /** It gets only so much of each record. With long keys, one record of a manifest can exceed the heap. */
+    int wantedBytes();
+
     void onRecord(byte[] record) throws IOException;
 
     /**
@@ -115,11 +118,11 @@ public final class LogFile {
     if (continues != (begun != null)) {
       fault(false);
     }
-    begun = continues ? begun : new ByteArrayOutputStream(end - from);
+    begun = continues ? begun : new ByteArrayOutputStream();
     if (begun == null) {
       return;
     }
-    begun.write(block.array(), from, end - from);
+    begun.write(block.array(), from, Math.min(end - from, visitor.wantedBytes() - begun.size()));
     if (type != FIRST && type != MIDDLE) {
       // Other types describe the log itself.
       if (type == FULL || type == LAST) {

@@ -66,6 +66,11 @@ public final class WriteAheadLog implements LogFile.Visitor {
   }
 
   @Override
+  public int wantedBytes() {
+    return copy == null ? BATCH_HEAD : Integer.MAX_VALUE;
+  }
+
+  @Override
   public void onRecord(byte[] batch) throws IOException {
     var head = ByteBuffer.wrap(batch).order(ByteOrder.LITTLE_ENDIAN);
     long first = batch.length < BATCH_HEAD ? NO_WRITE : head.getLong();
