@@ -168,7 +168,8 @@ public final class Clients {
       var config = cluster.coordinatorConfig();
       boolean mayAwaitCopy = cluster.moves() && isStrong(operation.request)
           && cluster.kernel().now() - operation.startedAt >= config.maxTimeoutMillis() * 9 / 10;
-      cluster.violations().check(mayAwaitCopy || oracle.stalledMillis(operation.startedAt) >= config.timeoutMillis() / 2,
+      cluster.violations().check(
+          mayAwaitCopy || oracle.stalledMillis(operation.startedAt) >= config.timeoutMillis() / 2,
           Invariant.RECOVERS, () -> "without faults, " + operation.request + " gets " + outcome);
     }
   }
