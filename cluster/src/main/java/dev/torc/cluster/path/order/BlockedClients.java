@@ -287,8 +287,12 @@ public final class BlockedClients {
       missed.forEach(this::passOn);
       taken.filter(key -> hasMore).ifPresent(isSelective ? this::passOnRest : this::passOn);
       polled.forEach(BlockedClients.this::poll);
-      passOn(writers, changed);
-      passOn(laterWriters, changed);
+      var awaited = new ArrayList<>(changed);
+      awaited.addAll(tried);
+      awaited.addAll(missed);
+      taken.ifPresent(awaited::add);
+      passOn(writers, awaited);
+      passOn(laterWriters, awaited);
     }
 
     private void passOn(Set<Writer> some, List<Key> changed) {
@@ -300,7 +304,7 @@ public final class BlockedClients {
 
     /** The same if it has left no element, and has changed no other key. */
     public void leave(Optional<Key> taken) {
-      leave(taken, false, keys);
+      leave(taken, false, List.of());
     }
   }
 

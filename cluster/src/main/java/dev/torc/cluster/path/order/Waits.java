@@ -404,7 +404,8 @@ public final class Waits {
         blocked.change(all -> reader.leave());
       }
       if (!hasEnded && place != null) {
-        blocked.change(all -> place.leave(taken, hasMore, first.keys()));
+        var changed = command instanceof ListCommand.Move ? first.keys() : List.<Key>of();
+        blocked.change(all -> place.leave(taken, hasMore, changed));
         if (hasPrecedence) {
           events.onOvertaken(place.precedence(false));
         }

@@ -188,6 +188,19 @@ class BlockedClientsTest {
     assertThat(first.onNothing()).isEmpty();
   }
 
+  @Test
+  void aPushDoesNotWaitForTheJobOfAnotherQueue() {
+    var keys = IntStream.rangeClosed(0, BlockedClients.FEW_KEYS).mapToObj(i -> Key.of(Bytes.of("k" + i))).toArray(Key[]::new);
+    var first = waiting(1, keys);
+    waiting(2, keys);
+    var answered = new ArrayList<String>();
+    clients.onElement(keys[0]);
+    clients.afterAttemptsOn(List.of(keys[0]), () -> answered.add("push"));
+    clients.onElement(keys[1]);
+    first.leave(Optional.of(keys[0]));
+    assertThat(answered).hasSize(1);
+  }
+
   /** The notice of k0 is lost. Jobs of other queues keep three attempts open, and most workers are idle. */
   @Test
   void aPollIsMadeAlsoWhileTheFirstWorkerAlwaysHasANotice() {
