@@ -47,6 +47,17 @@ class CommandLineTest {
     assertThat(shared.pid(0)).isEqualTo(pid);
   }
 
+  /** Machine code for the processor of the build would end the process on another one. */
+  @Test
+  void theArchiveOfClassesHasNoMachineCode() throws IOException {
+    var line = List.of(Files.readString(Path.of("/proc", Long.toString(shared.pid(0)), "cmdline")).split("\0"));
+    var logged = new ArrayList<>(line.subList(0, line.indexOf("-jar") + 2));
+    logged.add(logged.indexOf("-jar"), "-Xlog:codecache*=debug");
+    logged.add("--version");
+    assertThat(Program.run(logged.toArray(String[]::new)).text()).contains("torc ")
+        .doesNotContainPattern("Loaded [1-9][0-9]* AOT code entries");
+  }
+
   @Test
   void nodesStartFromAnArchiveOfClassesAndSayNothingOfOneThatDoesNotFit() throws IOException {
     var line = List.of(Files.readString(Path.of("/proc", Long.toString(shared.pid(0)), "cmdline")).split("\0"));
