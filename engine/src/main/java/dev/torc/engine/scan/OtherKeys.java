@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.StoreStep.Scan;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
@@ -9,8 +10,8 @@ import dev.torc.engine.table.Table;
 import dev.torc.engine.table.TableCursor;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.GlobMatcher;
 import java.nio.ByteBuffer;
-import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -22,15 +23,17 @@ import org.rocksdb.WriteBatch;
 public final class OtherKeys implements AutoCloseable {
   private static final byte[] NOTHING = {};
 
-  private final int database;
+  private final Scan scan;
+  private final byte[] prefix;
   private final Tables tables;
   private final Budget budget;
   /** Opened when it is needed. */
   private TableCursor entries;
 
-  OtherKeys(int database, Tables tables, Budget budget) {
+  OtherKeys(Scan scan, Tables tables, Budget budget) {
     this.budget = budget;
-    this.database = database;
+    this.scan = scan;
+    this.prefix = scan.pattern().map(it -> it.literalPrefix().array()).orElse(NOTHING);
     this.tables = tables;
   }
 
@@ -47,21 +50,29 @@ public final class OtherKeys implements AutoCloseable {
     }
   }
 
-  /** The database has no wanted key from this point to before the returned one. */
-  ScanPoint ceiling(ScanPoint from, Predicate<Key> isWanted) throws RocksDBException {
-    if (from.isEnd() || !tables.has(Table.OTHER_KEYS)) {
+  /** The scan has no key from this point to before the returned one. */
+  ScanPoint ceiling(ScanPoint from, GlobMatcher matcher) throws RocksDBException {
+    int endSlot = scan.ranges().isEmpty() ? 0 : scan.ranges().getLast().to() + 1;
+    if (from.slot() >= endSlot || !tables.has(Table.OTHER_KEYS)) {
       return ScanPoint.END;
     }
     if (entries == null) {
-      entries = tables.iterate(new RowRange(Table.OTHER_KEYS, entry(database, NOTHING), entry(database + 1, NOTHING)),
+      entries = tables.iterate(new RowRange(Table.OTHER_KEYS, at(ScanPoint.START), at(new ScanPoint(endSlot, 0))),
           budget);
     }
-    entries.seek(entry(database, DiskKey.of(new Key(Bytes.EMPTY, from.slot(), from.position(), database))));
-    while (entries.isValid() && !isWanted.test(DiskKey.parse(entries.key(), 1))) {
+    var first = at(from);
+    entries.seek(first);
+    while (entries.isValid()
+        && !(entries.keyHas(first.length, prefix) && scan.mayMatch(DiskKey.parse(entries.key(), 1), matcher))) {
       entries.next();
     }
     var found = entries.isValid() || entries.isPaused() ? entries.key() : null;
     return found == null ? ScanPoint.END : new ScanPoint(DiskKey.slot(found, 1), DiskKey.position(found, 1));
+  }
+
+  /** The entry of an empty name. */
+  private byte[] at(ScanPoint point) {
+    return entry(scan.database(), DiskKey.of(new Key(Bytes.EMPTY, point.slot(), point.position(), scan.database())));
   }
 
   private static byte[] entry(int database, byte[] diskKey) {

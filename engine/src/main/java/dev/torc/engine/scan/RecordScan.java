@@ -38,8 +38,8 @@ final class RecordScan {
     var page = new RecordScan(scan, wallMillis);
     boolean hasIndex = OtherKeys.has(scan.database()) && tables.summarized().isAllDone();
     try (var records = tables.records(scan, page.budget);
-        var index = hasIndex ? new OtherKeys(scan.database(), tables, page.budget) : null) {
-      var from = hasIndex ? index.ceiling(scan.from(), page::stopsAt) : scan.from();
+        var index = hasIndex ? new OtherKeys(scan, tables, page.budget) : null) {
+      var from = hasIndex ? index.ceiling(scan.from(), page.matcher) : scan.from();
       var next = records.read(scan.ranges(), from, () -> page.take(records, index));
       return new Page(page.keys, next);
     }
@@ -50,15 +50,11 @@ final class RecordScan {
     budget.spend(ROWS_PER_LOOK - 1);
     if (index != null && foreign >= FOREIGN_LOOKS) {
       foreign = 0;
-      records.seek(index.ceiling(records.point(), this::stopsAt));
+      records.seek(index.ceiling(records.point(), matcher));
     } else {
       foreign = look(records) ? 0 : foreign + 1;
       records.next();
     }
-  }
-
-  private boolean stopsAt(Key key) {
-    return scan.mayMatch(key, matcher) || scan.ranges().isEmpty() || key.slot() > scan.ranges().getLast().to();
   }
 
   /** Returns whether the record belongs to the scan. */

@@ -104,6 +104,16 @@ public final class TableCursor implements AutoCloseable {
     return charged(length <= shortKey.length ? Arrays.copyOf(shortKey, length) : entries.key());
   }
 
+  /** Whether the key has these bytes at this offset. It costs less than {@link #key}. */
+  public boolean keyHas(int offset, byte[] part) {
+    if (part.length == 0) {
+      return true;
+    }
+    int end = offset + part.length;
+    return entries.key(shortKey) >= end
+        && Arrays.equals(end <= shortKey.length ? shortKey : key(), offset, end, part, 0, part.length);
+  }
+
   public byte[] value() {
     return charged(entries.value());
   }
