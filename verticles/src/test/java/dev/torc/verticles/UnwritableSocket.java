@@ -13,8 +13,8 @@ public final class UnwritableSocket {
   public NetSocketInternal socket() {
     return (NetSocketInternal) Proxy.newProxyInstance(getClass().getClassLoader(),
         new Class<?>[] {NetSocketInternal.class}, (proxy, method, arguments) -> switch (method.getName()) {
-          case "write" -> Future.failedFuture(new OutOfMemoryError("Cannot reserve direct buffer memory"));
-          case "writeQueueFull" -> false;
+          case "writeMessage" -> Future.failedFuture(new OutOfMemoryError("Cannot reserve direct buffer memory"));
+          case "writeQueueFull", "isSsl" -> false;
           case "channelHandlerContext" -> channel.pipeline().firstContext();
           default -> proxy;
         });

@@ -86,7 +86,7 @@ public final class LoopTurn implements Loop {
   }
 
   private void schedule() {
-    if (!scheduled) {
+    if (!scheduled && !finishing) {
       scheduled = true;
       context.runOnContext(nothing -> {
         scheduled = false;

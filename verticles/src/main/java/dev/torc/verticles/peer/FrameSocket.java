@@ -14,13 +14,12 @@ import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
-import dev.torc.verticles.loop.SocketWrites;
+import dev.torc.verticles.loop.SocketBytes;
 import dev.torc.verticles.security.PeerTls;
 import dev.torc.verticles.security.RefusalLog;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.Optional;
@@ -83,7 +82,7 @@ final class FrameSocket {
     this.outgoing = new FrameQueue(settings.chunkBytes(), settings.queueLimitBytes(), settings.frameLimitBytes());
     this.incoming = new FrameAssembler(settings.chunkBytes() + FRAME_ROOM, settings.frameLimitBytes());
     socket.setWriteQueueMaxSize(4 * settings.chunkBytes());
-    socket.handler(this::onData);
+    SocketBytes.read(socket, this::onData);
     socket.drainHandler(nothing -> write());
     socket.exceptionHandler(broken -> RefusalLog.of(vertx, PeerTls.class).onFailure(host(), broken));
   }
@@ -338,8 +337,8 @@ final class FrameSocket {
   }
 
   private void write(byte[] bytes, int length) {
-    SocketWrites.write(socket, bytes, 0, length).onComplete(done -> {
-      if (done.failed()) {
+    SocketBytes.write(socket, bytes, 0, length, (nothing, failure) -> {
+      if (failure != null) {
         // The peer would take the next frame for the rest of the missing one. A close by Vert.x could still send it.
         closeChannel();
       }
@@ -375,7 +374,7 @@ final class FrameSocket {
     socket.resume();
   }
 
-  private void onData(Buffer data) {
+  private void onData(byte[] data) {
     moved = true;
     if (isRefused || closesIfCut()) {
       return;
@@ -385,7 +384,7 @@ final class FrameSocket {
       watch.onBytes(heardMicros);
     }
     try {
-      for (var message : incoming.feed(data.getBytes())) {
+      for (var message : incoming.feed(data)) {
         var signal = isPeer ? LinkSignal.in(message) : Optional.<LinkSignal>empty();
         if (signal.isPresent()) {
           onSignal(signal.get());

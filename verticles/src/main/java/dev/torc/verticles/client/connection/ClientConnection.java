@@ -22,8 +22,8 @@ import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.reply.LocalEnd;
 import dev.torc.verticles.client.socket.ClientSocket;
 import dev.torc.verticles.client.socket.ReplyOutlet;
+import dev.torc.verticles.loop.SocketBytes;
 import dev.torc.verticles.time.SystemClock;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -103,7 +103,7 @@ public final class ClientConnection implements Caller {
     this.commands = new CommandDispatch(this, pipeline, input, replies, listener);
     this.reader = new ClientInput(this, socket, client, backlog, decoder, commands, input, replies, output, outlet,
         timeouts, closing);
-    socket.handler(this::onData);
+    SocketBytes.read(socket, this::onData);
     socket.closeHandler(nothing -> onClosed());
     client.onRetire(this::retire);
     socket.exceptionHandler(broken -> LOG.debug("client {}: {}", session.address, broken.toString()));
@@ -303,10 +303,10 @@ public final class ClientConnection implements Caller {
     return input.sharedBytes();
   }
 
-  private void onData(Buffer data) {
-    loop.meters().traffic().onRead(data.length());
+  private void onData(byte[] data) {
+    loop.meters().traffic().onRead(data.length);
     if (closing.isBegun()) {
-      closing.onData(data.length());
+      closing.onData(data.length);
       return;
     }
     session.lastActiveMillis = loop.nowMillis();
@@ -316,7 +316,7 @@ public final class ClientConnection implements Caller {
       abort();
       return;
     }
-    backlog.add(data.getBytes());
+    backlog.add(data);
     reader.readCommands();
     checkHangUp();
   }

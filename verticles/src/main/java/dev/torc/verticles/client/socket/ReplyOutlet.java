@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.socket;
 
 import dev.torc.protocol.resp.RespBuffer;
-import dev.torc.verticles.loop.SocketWrites;
+import dev.torc.verticles.loop.SocketBytes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.net.NetSocket;
 import java.util.ArrayDeque;
@@ -83,10 +83,10 @@ public final class ReplyOutlet {
   }
 
   private void send(byte[] array, int from, int bytes) {
-    SocketWrites.write(socket, array, from, bytes).onComplete(written -> {
+    SocketBytes.write(socket, array, from, bytes, (nothing, failure) -> {
       unsentBytes -= bytes;
       movedNanos = SystemClock.nanos();
-      if (written.failed()) {
+      if (failure != null) {
         // The client would take the next reply for the missing one. A close that first sends the remaining bytes could
         // still send it.
         client.reset();
