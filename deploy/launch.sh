@@ -115,12 +115,14 @@ rehearse() {
 }
 
 # If the archive does not match the options, such as another collector in TORC_JAVA_OPTS, Java starts without it. The
-# options -Xlog switch off its warnings.
+# options -Xlog switch off its warnings. By default, code that was not hot in the rehearsal would need 100 to 250 times
+# as many calls until it is compiled.
 use_archive() {
   [[ -s $archive && ! $jar -nt $archive ]] || return 0
   share=("-Dtorc.class.archive=$archive")
   if [[ $archive == *.aot ]]; then
-    share+=("-XX:AOTCache=$archive" -Xlog:aot=off -Xlog:cds=off)
+    share+=("-XX:AOTCache=$archive" -Xlog:aot=off -Xlog:cds=off -XX:+UnlockDiagnosticVMOptions
+      -XX:Tier0ProfileDelayFactor=10 -XX:Tier2ProfileDelayFactor=10)
   else
     share+=("-XX:SharedArchiveFile=$archive" -Xlog:cds=off -Xlog:cds+dynamic=off)
   fi

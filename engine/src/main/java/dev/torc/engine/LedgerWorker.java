@@ -251,14 +251,7 @@ public final class LedgerWorker implements LedgerState {
   private void run() {
     try {
       while (!isOver()) {
-        if (!isSilent()) {
-          turn();
-        }
-        parked.set(true);
-        if (isSilent() || !(hasWork() || isOver())) {
-          park();
-        }
-        parked.set(false);
+        turnAndPark();
       }
       if (!isBroken && isAwaited) {
         // The ledger may have left rows to its next run.
@@ -267,6 +260,17 @@ public final class LedgerWorker implements LedgerState {
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
     }
+  }
+
+  private void turnAndPark() {
+    if (!isSilent()) {
+      turn();
+    }
+    parked.set(true);
+    if (isSilent() || !(hasWork() || isOver())) {
+      park();
+    }
+    parked.set(false);
   }
 
   private void park() {

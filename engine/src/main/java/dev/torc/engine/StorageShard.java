@@ -391,20 +391,7 @@ public final class StorageShard {
     inUse.lock();
     try {
       while (!stopping || queuedSteps.get() > 0) {
-        spreadReads(store::isCached);
-        boolean busy = performOfLedger();
-        boolean hasTaken = takeBatches();
-        cacheLoaded();
-        if (hasTaken) {
-          performTaken();
-        }
-        performBackground();
-        if (!busy && !hasTaken) {
-          park();
-        } else if (inUse.hasQueuedThreads()) {
-          inUse.unlock();
-          inUse.lock();
-        }
+        turn();
       }
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
@@ -412,6 +399,24 @@ public final class StorageShard {
       spreadReads(key -> true);
       ofLedger.refuse();
       inUse.unlock();
+    }
+  }
+
+  /** Java compiles a method much earlier than the body of an endless loop. */
+  private void turn() {
+    spreadReads(store::isCached);
+    boolean busy = performOfLedger();
+    boolean hasTaken = takeBatches();
+    cacheLoaded();
+    if (hasTaken) {
+      performTaken();
+    }
+    performBackground();
+    if (!busy && !hasTaken) {
+      park();
+    } else if (inUse.hasQueuedThreads()) {
+      inUse.unlock();
+      inUse.lock();
     }
   }
 

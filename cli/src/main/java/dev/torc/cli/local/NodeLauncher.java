@@ -36,7 +36,8 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
     String archive = System.getProperty("torc.class.archive");
     if (archive != null) {
       java.addAll(archive.endsWith(".aot")
-          ? List.of("-XX:AOTCache=" + archive, "-Xlog:aot=off", "-Xlog:cds=off")
+          ? List.of("-XX:AOTCache=" + archive, "-Xlog:aot=off", "-Xlog:cds=off", "-XX:+UnlockDiagnosticVMOptions",
+              "-XX:Tier0ProfileDelayFactor=10", "-XX:Tier2ProfileDelayFactor=10")
           : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
     }
     Arrays.stream(environment.getOrDefault("TORC_JAVA_OPTS", "").split("\\s+")).filter(option -> !option.isEmpty())

@@ -52,6 +52,12 @@ final class RehearsedRequests {
       SET t@ 1 NX PX 60000
       HGET h@ a
       DEL t@
+      SET e@ 1 PX 100
+      GET e@
+      XGROUP CREATE x# g $ MKSTREAM
+      XADD x# MAXLEN ~ 10 * a 1
+      XREADGROUP GROUP g c COUNT 1 STREAMS x# >
+      XACK x# g 0-1
       """;
 
   private RehearsedRequests() {}
