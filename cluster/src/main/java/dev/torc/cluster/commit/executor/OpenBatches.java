@@ -103,7 +103,7 @@ final class OpenBatches {
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
 
-    executor.window().onCommitted(draft.jobs.size() + executor.waitingRequests());
+    executor.window().onCommitted(draft.jobs.size() + executor.waitingRequests(), context.now().steadyMillis());
     cache.onCommitted(draft.keys);
     learnFence(votes, false, context);
     executor.retries.onPassed(votes, context);
