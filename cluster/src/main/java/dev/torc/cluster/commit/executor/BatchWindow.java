@@ -39,6 +39,9 @@ public final class BatchWindow {
   /** So many waiting requests make a batch of a good size. */
   private static final int ENOUGH_REQUESTS = 32;
 
+  private static final int ROUND_FOR_BATCH = 3;
+  private static final long MAX_ROUND_MILLIS = 100;
+
   public interface Timer {
     /** Runs the task after that time, and then asks whether a round is due. */
     void after(long millis, Pulse.Task task);
@@ -46,6 +49,8 @@ public final class BatchWindow {
 
   private int open;
   private long openedMillis;
+  /** How long the last committed batch has taken. */
+  private long tookMillis;
   private int limit = 1;
   /** Batches may hang, so one more round begins after each tick. */
   private boolean hasTicked;
@@ -81,12 +86,13 @@ public final class BatchWindow {
 
   /** @param requests of the batch, and those that wait */
   void onCommitted(int requests, long nowMillis) {
+    tookMillis = nowMillis - openedMillis;
     clients = Math.clamp(Math.max(requests, clients - 1.0 / BATCHES_OF_CLIENT), 0, SMALL_BELOW);
     boolean isSmall = limit == 1 && requests < SMALL_BELOW;
     int awaited = isSmall ? (int) Math.ceil(clients) : Math.min(ENOUGH_REQUESTS, requests);
     if (awaited >= MIN_QUEUED && open == 0) {
       expected = awaited;
-      long millis = Math.clamp(isSmall ? nowMillis - openedMillis : 0, MIN_LINGER_MILLIS, MAX_LINGER_MILLIS);
+      long millis = Math.clamp(isSmall ? tookMillis : 0, MIN_LINGER_MILLIS, MAX_LINGER_MILLIS);
       long linger = ++lingers;
       timer.after(millis, () -> expected = linger == lingers ? 0 : expected);
     }
@@ -95,6 +101,14 @@ public final class BatchWindow {
   /** On a starved node they are only slow, and further batches would take their CPU time. */
   void onTick(EventContext context) {
     hasTicked = context.now().steadyMillis() - openedMillis >= Math.max(MAX_LINGER_MILLIS, context.estimates().slackMillis());
+  }
+
+  /**
+   * How long a round should take further requests. With a fixed time, a node that lacks CPU time would run one request
+   * for each batch, however many wait.
+   */
+  long roundMillis(long slackMillis) {
+    return limit == 1 || slackMillis > 0 ? Math.min(ROUND_FOR_BATCH * tookMillis, MAX_ROUND_MILLIS + slackMillis / 4) : 0;
   }
 
   /** Whether a further request would have no place if each waiting one had a batch of its own. */

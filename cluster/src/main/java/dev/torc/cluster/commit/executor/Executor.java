@@ -318,7 +318,8 @@ public final class Executor {
     hasNewReads = false;
     var jobs = takeFree(isOfReads, context);
     hasNews = isOfReads || !jobs.isEmpty();
-    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, Lane.SHORT);
+    var lane = Lane.SHORT.withAtLeast(window.roundMillis(context.estimates().slackMillis()));
+    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, lane);
     roundBegunMillis = context.now().steadyMillis();
     return Optional.ofNullable(round);
   }

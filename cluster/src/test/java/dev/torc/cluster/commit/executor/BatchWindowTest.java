@@ -58,6 +58,16 @@ class BatchWindowTest {
   }
 
   @Test
+  void roundsGrowWithSlowBatchesButNotWithDistance() {
+    commit(1, NEAR_MICROS, 30);
+    assertThat(window.roundMillis(0)).isEqualTo(90);
+    commit(1, NEAR_MICROS, 5_000);
+    assertThat(window.roundMillis(0)).isEqualTo(100);
+    commit(1, 30_000, 30);
+    assertThat(window.roundMillis(0)).isZero();
+  }
+
+  @Test
   void theRoundTripToFarReplicasAddsNothing() {
     commitOften(3, 2_000, 5);
     assertThat(lingerMillis).isZero();
