@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * All that a replica holds of a key: a version vector, and the siblings that no write has superseded. Records of two
@@ -523,21 +524,23 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   /** The record of an element with a tombstone in place of each value that is hidden since before this time. */
   public StoredRecord withoutForgotten(VersionVector deleted, long hlc) {
-    return siblings.stream().anyMatch(it -> it.isForgotten(deleted, hlc))
-        ? new StoredRecord(version, siblings.stream().map(it -> it.isForgotten(deleted, hlc)
-            ? it.with(it.content().collapsed(version))
-            : it).toList(), elements)
-        : this;
+    return collapseIf(it -> it.isForgotten(deleted, hlc));
   }
 
   /** The record of an element with a tombstone in place of each value that was deleted, under the same dot. */
   public StoredRecord collapse(VersionVector deleted) {
-    if (siblings.stream().noneMatch(it -> !it.content().isTombstone() && deleted.covers(it.dot()))) {
-      return this;
+    return collapseIf(it -> !it.content().isTombstone() && deleted.covers(it.dot()));
+  }
+
+  private StoredRecord collapseIf(Predicate<Sibling> isGone) {
+    for (int i = 0; i < siblings.size(); i++) {
+      if (isGone.test(siblings.get(i))) {
+        var collapsed = new ArrayList<>(siblings);
+        collapsed.replaceAll(it -> isGone.test(it) ? it.with(it.content().collapsed(version)) : it);
+        return new StoredRecord(version, collapsed, elements);
+      }
     }
-    return new StoredRecord(version, siblings.stream().map(it -> !it.content().isTombstone() && deleted.covers(it.dot())
-        ? it.with(it.content().collapsed(version))
-        : it).toList(), elements);
+    return this;
   }
 
   /** Concurrent collections expire together, at the time that was set last. */

@@ -269,7 +269,8 @@ final class ProgramRun {
   // ---- transactions and scripts
 
   private void run(Program.Transaction transaction) {
-    if (!transaction.watched().stream().allMatch(new WatchedKeys(keyspace, setting.nowMillis)::isUnchanged)) {
+    if (!transaction.watched().isEmpty()
+        && !transaction.watched().stream().allMatch(new WatchedKeys(keyspace, setting.nowMillis)::isUnchanged)) {
       answer(RespValue.NIL_ARRAY);
       return;
     }

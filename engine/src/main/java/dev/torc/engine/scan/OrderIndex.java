@@ -72,7 +72,7 @@ final class OrderIndex {
     var entries = entries(collection, type, before.id(), now, IndexEntry.of(type, now, format));
     if (tables.has(Table.ORDER)) {
       for (var former : entries(collection, type, before.id(), before.record(), IndexEntry.ASK_RECORD)) {
-        if (entries.isEmpty() || entries.stream().noneMatch(it -> it.key.equals(former.key))) {
+        if (!has(entries, former.key)) {
           tables.delete(batch, Table.ORDER, former.key.array());
         }
       }
@@ -92,6 +92,15 @@ final class OrderIndex {
   }
 
   private record Entry(Bytes key, Bytes value) {}
+
+  private static boolean has(List<Entry> entries, Bytes key) {
+    for (var entry : entries) {
+      if (entry.key.equals(key)) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   private static List<Entry> entries(Key collection, ValueType type, Bytes id, StoredRecord record, byte[] value) {
     var entries = new ArrayList<Entry>(2);

@@ -245,7 +245,7 @@ public final class PeerLinks implements Peers {
 
   private static boolean isCopyOfSlots(PeerMessage answer) {
     return answer instanceof PeerMessage.Together together
-        ? together.parts().stream().allMatch(PeerLinks::isCopyOfSlots)
+        ? isCopyOfSlots(together.parts().getFirst()) && together.parts().stream().allMatch(PeerLinks::isCopyOfSlots)
         : answer instanceof PeerMessage.Performed it && it.answer().content() instanceof SlotAnswer.Records;
   }
 

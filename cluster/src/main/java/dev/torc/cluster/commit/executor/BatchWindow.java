@@ -61,9 +61,7 @@ public final class BatchWindow {
   private double clients;
   private Timer timer = (millis, task) -> task.run();
 
-  public void setTimer(Timer afterLinger) {
-    timer = afterLinger;
-  }
+  public void setTimer(Timer afterLinger) { timer = afterLinger; }
 
   void onOpened(List<NodeId> replicas, EventContext context) {
     var distances = new long[replicas.size()];
@@ -100,7 +98,8 @@ public final class BatchWindow {
 
   /** On a starved node they are only slow, and further batches would take their CPU time. */
   void onTick(EventContext context) {
-    hasTicked = context.now().steadyMillis() - openedMillis >= Math.max(MAX_LINGER_MILLIS, context.estimates().slackMillis());
+    hasTicked = context.now().steadyMillis() - openedMillis >= Math.max(MAX_LINGER_MILLIS,
+        context.estimates().slackMillis());
   }
 
   /**
@@ -108,7 +107,9 @@ public final class BatchWindow {
    * for each batch, however many wait.
    */
   long roundMillis(long slackMillis) {
-    return limit == 1 || slackMillis > 0 ? Math.min(ROUND_FOR_BATCH * tookMillis, MAX_ROUND_MILLIS + slackMillis / 4) : 0;
+    return limit == 1 || slackMillis > 0
+        ? Math.min(ROUND_FOR_BATCH * tookMillis, MAX_ROUND_MILLIS + slackMillis / 4)
+        : 0;
   }
 
   /** Whether a further request would have no place if each waiting one had a batch of its own. */

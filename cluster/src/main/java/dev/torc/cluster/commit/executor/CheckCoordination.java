@@ -10,6 +10,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.StoredRecord;
+import java.util.ArrayList;
 
 /**
  * Validates requests that write nothing. A majority of the replicas of each key must hold what was read, without a lock
@@ -60,12 +61,15 @@ final class CheckCoordination extends Coordination {
     if (!votes.wasAsked(node) && context.isLive(node)) {
       votes.onAsked(node);
       lateAtMillis = Math.max(lateAtMillis, context.now().steadyMillis() + context.expectedMillis(node));
-      var parts = draft.partsOf(node).stream()
-          .map(part -> part.isWritten()
-              ? new KeyPart(part.key(), part.fingerprint(), part.anchor(), StoredRecord.EMPTY)
-              : part);
-      boolean isRepeated = draft.jobs.stream().anyMatch(job -> job.id().differences > Executor.QUICK_FAILURES);
-      context.ask(this, node, new BatchStep.Check(epoch(), parts.toList(), isRepeated));
+      var parts = new ArrayList<>(draft.partsOf(node));
+      parts.replaceAll(part -> part.isWritten()
+          ? new KeyPart(part.key(), part.fingerprint(), part.anchor(), StoredRecord.EMPTY)
+          : part);
+      boolean isRepeated = false;
+      for (var job : draft.jobs) {
+        isRepeated |= job.id().differences > Executor.QUICK_FAILURES;
+      }
+      context.ask(this, node, new BatchStep.Check(epoch(), parts, isRepeated));
     }
   }
 

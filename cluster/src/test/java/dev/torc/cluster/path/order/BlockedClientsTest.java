@@ -190,7 +190,8 @@ class BlockedClientsTest {
 
   @Test
   void aPushDoesNotWaitForTheJobOfAnotherQueue() {
-    var keys = IntStream.rangeClosed(0, BlockedClients.FEW_KEYS).mapToObj(i -> Key.of(Bytes.of("k" + i))).toArray(Key[]::new);
+    var keys = IntStream.rangeClosed(0, BlockedClients.FEW_KEYS).mapToObj(i -> Key.of(Bytes.of("k" + i)))
+        .toArray(Key[]::new);
     var first = waiting(1, keys);
     waiting(2, keys);
     var answered = new ArrayList<String>();
