@@ -6,6 +6,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.OptionalSslHandler;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.vertx.core.Completable;
 import io.vertx.core.internal.net.NetSocketInternal;
@@ -39,7 +40,7 @@ public final class SocketBytes {
     var internal = (NetSocketInternal) socket;
     var context = internal.channelHandlerContext();
     // TLS needs buffers that can grow.
-    if (!socket.isSsl()) {
+    if (!socket.isSsl() && context.pipeline().get(OptionalSslHandler.class) == null) {
       context.channel().config().setAllocator(READ_BUFFERS);
     }
     context.pipeline().addBefore(context.name(), "to-array", new ToArray());
