@@ -27,8 +27,9 @@ public final class BatchWindow {
 
   /** A batch with fewer requests is small. */
   private static final int SMALL_BELOW = 8;
-  /** A client counts as gone after so many batches without it. */
-  private static final int BATCHES_OF_CLIENT = 16;
+  /** What each batch takes from the peak of clients, and what that of a lone request takes. */
+  private static final double FADING = 1 / 16.0;
+  private static final double FADING_ALONE = 1 / 4.0;
   /** Fewer requests of a batch and behind it are no queue. */
   private static final int MIN_QUEUED = 4;
 
@@ -83,9 +84,9 @@ public final class BatchWindow {
   }
 
   /** @param requests of the batch, and those that wait */
-  void onCommitted(int requests, long nowMillis) {
-    tookMillis = nowMillis - openedMillis;
-    clients = Math.clamp(Math.max(requests, clients - 1.0 / BATCHES_OF_CLIENT), 0, SMALL_BELOW);
+  void onCommitted(int requests, long batchMillis) {
+    tookMillis = batchMillis;
+    clients = Math.clamp(Math.max(requests, clients - (requests > 1 ? FADING : FADING_ALONE)), 0, SMALL_BELOW);
     boolean isSmall = limit == 1 && requests < SMALL_BELOW;
     int awaited = isSmall ? (int) Math.ceil(clients) : Math.min(ENOUGH_REQUESTS, requests);
     if (awaited >= MIN_QUEUED && open == 0) {

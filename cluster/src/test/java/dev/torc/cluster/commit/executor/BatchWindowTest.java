@@ -68,6 +68,15 @@ class BatchWindowTest {
   }
 
   @Test
+  void aLoneClientSoonWaitsForNoOther() {
+    commitOften(24, NEAR_MICROS, 3);
+    for (int batch = 0; batch < 20; batch++) {
+      commit(1, NEAR_MICROS, 3);
+    }
+    assertThat(window.holdsBack(1)).isFalse();
+  }
+
+  @Test
   void theRoundTripToFarReplicasAddsNothing() {
     commitOften(3, 2_000, 5);
     assertThat(lingerMillis).isZero();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchStep;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** What one batch sends on a healthy cluster. {@code LedgerWorkerTest} counts the work of a replica. */
@@ -22,6 +23,25 @@ class BatchCostTest {
     assertThat(encoded.size()).isPositive();
     assertThat(steps).hasSize(6).filteredOn(BatchStep.Prepare.class::isInstance).hasSize(3)
         .allSatisfy(step -> assertThat(((BatchStep.Prepare) step).batch().encoded()).isSameAs(encoded));
+  }
+
+  @Test
+  void batchesGrowWithTheLoad() {
+    assertThat(requestsOfBatch(1)).isOne();
+    double ofSix = requestsOfBatch(6);
+    assertThat(ofSix).isGreaterThan(1);
+    assertThat(requestsOfBatch(48)).isGreaterThan(4 * ofSix);
+  }
+
+  private static double requestsOfBatch(int clients) {
+    var wan = new Wan();
+    wan.loops = 4;
+    wan.regions(0, 0, 0);
+    IntStream.range(0, clients).forEach(i -> wan.client(wan.connect(i % 3), 1, turn -> "HSET h" + i + " f " + turn));
+    wan.pass(2_000);
+    wan.stopClients();
+    double requests = wan.count(Effect.Event.STRONG);
+    return requests / (requests - wan.count(Effect.Event.STRONG_JOINED));
   }
 
   /** Each of these effects goes to another thread, and its answer comes back. */
