@@ -66,6 +66,11 @@ class TuningTest {
     }
   }
 
+  @Test
+  void backgroundJobsFollowTheCores() {
+    assertThat(IntStream.of(1, 2, 4, 8, 32).map(Tuning::backgroundJobs)).containsExactly(2, 2, 4, 4, 16);
+  }
+
   /**
    * The blocks that are read are larger than the whole cache. Each is read for one record, because RocksDB keeps a
    * block that is used again like an index.

@@ -105,7 +105,7 @@ public final class Tuning implements AutoCloseable {
   }
 
   /** Flushes and compactions may take up to four cores, or half of a larger machine. */
-  static int backgroundJobs(int cores) {
+  public static int backgroundJobs(int cores) {
     return Math.max(Math.clamp(cores, 2, 4), cores / 2);
   }
 

@@ -190,6 +190,17 @@ class LargeRecordsTest {
   }
 
   @Test
+  void aScanOutsideDatabaseZeroFindsEachNameWithAPrefixOfAnyLength() {
+    var keys = IntStream.range(1, 140).mapToObj(length -> Key.of(3, Bytes.of("p".repeat(length)))).toList();
+    keys.forEach(key -> perform(put(key, Content.of(Bytes.of("v")))));
+    for (int i = 0; i < keys.size(); i++) {
+      var page = (StoreAnswer.Page) perform(new StoreStep.Scan(3, SlotRange.ALL, ScanPoint.START, 1_000, false,
+          Optional.of(Glob.beginningWith(keys.get(i).bytes()))));
+      assertThat(page.keys()).containsExactlyInAnyOrderElementsOf(keys.subList(i, keys.size()));
+    }
+  }
+
+  @Test
   void theStoredOutlineIsAlwaysThatOfItsRecord() throws RocksDBException {
     var random = new SplittableRandom(1);
     var keys = List.of(key(0), key(1), HASH.element(IDS.getFirst()));

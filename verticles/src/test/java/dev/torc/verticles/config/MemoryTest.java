@@ -7,6 +7,7 @@ import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.memory.MemoryPlan;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +78,12 @@ class MemoryTest {
     var set = node(2, 64 * GIB, Map.of("memory", "12 GiB")).memory();
     assertThat(set.dividedAmong(3).bytes()).isEqualTo(4 * GIB);
     assertThatThrownBy(() -> set.dividedAmong(25)).hasMessageContaining("at least 12800 MiB");
+  }
+
+  @Test
+  void memtablesFollowTheMemory() {
+    assertThat(LongStream.of(4, 32, 64, 256).map(gibibytes -> new MemoryPlan(gibibytes << 30).memtableBytes() >> 20))
+        .containsExactly(64L, 128L, 256L, 256L);
   }
 
   @Test
