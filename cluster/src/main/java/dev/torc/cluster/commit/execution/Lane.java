@@ -14,8 +14,4 @@ import java.util.Optional;
 public record Lane(boolean isAside, long mostMillis, Optional<PieceWriter> pieces, boolean awaitsReplicas) {
   public static final Lane SHORT = new Lane(false, 20, Optional.empty(), false);
   static final Lane UNLIMITED = new Lane(true, Integer.MAX_VALUE, Optional.empty(), false);
-
-  public Lane withAtLeast(long millis) {
-    return millis > mostMillis ? new Lane(isAside, millis, pieces, awaitsReplicas) : this;
-  }
 }

@@ -318,8 +318,7 @@ public final class Executor {
     hasNewReads = false;
     var jobs = takeFree(isOfReads, context);
     hasNews = isOfReads || !jobs.isEmpty();
-    var lane = Lane.SHORT.withAtLeast(window.roundMillis(context.estimates().slackMillis()));
-    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, lane);
+    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, Lane.SHORT);
     roundBegunMillis = context.now().steadyMillis();
     return Optional.ofNullable(round);
   }
