@@ -1,6 +1,5 @@
 package dev.torc.engine;
 
-import static dev.torc.engine.Scratch.fetch;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -94,8 +93,9 @@ class BackgroundTest {
     }
   }
 
+  /** It writes, because the calling thread may answer a read itself. */
   private static StepBatch request(Runnable then) {
-    return new StepBatch(List.of(fetch("a")), answers -> then.run());
+    return new StepBatch(List.of(put("b", "1")), answers -> then.run());
   }
 
   private static StepBatch background(Runnable then) {

@@ -119,7 +119,7 @@ class LedgerWorkerTest {
       ledger.start();
       outcome.join();
       var check = new BatchStep.Check(1, ((BatchStep.Prepare) creating(3, OTHER)).batch().keys(), false);
-      assertThat(add(check)).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(YES);
+      assertThat(LedgerSteps.ask(ledger, check)).isEqualTo(YES);
       assertThat(vote).isNotDone();
     }
   }
