@@ -42,7 +42,9 @@ final class LockWait extends Coordination {
   }
 
   private static long timeoutMillis(Call.OfOperation call, long patienceMillis, EventContext context) {
-    long leftMillis = call.operation().leftMillis(context);
+    long leftMillis = patienceMillis == Long.MAX_VALUE && call.step() instanceof StoreStep.OnKey step
+        ? call.operation().restMillis(step.key(), context)
+        : call.operation().leftMillis(context);
     return Math.min(leftMillis,
         Math.min(leftMillis, patienceMillis) + context.estimates().roundTripMillis(call.replica()));
   }

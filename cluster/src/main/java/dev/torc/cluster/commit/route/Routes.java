@@ -1,6 +1,5 @@
 package dev.torc.cluster.commit.route;
 
-import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
@@ -126,16 +125,6 @@ public final class Routes {
             && context.estimates().latestMillis(node, context.now()) < maxMillis);
   }
 
-  /**
-   * Whether the cluster is slow without a fault, so that another executor would not be quicker. A moving slot needs the
-   * vote of each owner that stays.
-   */
-  public static boolean isOnlyDelayed(List<Key> keys, EventContext context) {
-    return context.estimates().isStarved() || keys.stream().map(key -> context.place(key).nodes())
-        .anyMatch(nodes -> nodes.isMoving()
-            && nodes.nodes().stream().allMatch(node -> Coordination.isHealthy(node, context)));
-  }
-
   /** A node that lags gives its peers a quarter of a timeout. */
   static boolean isHeard(NodeId node, EventContext context) {
     return !node.equals(context.self()) && context.isLive(node)
@@ -246,7 +235,9 @@ public final class Routes {
     if (!answers(node, context)) {
       context.estimates().onPassedOver(node, context.now());
     }
-    return !context.estimates().isOnProbation(node, context.now());
+    // A starved node may have taken its own delay for the peer's.
+    return !context.estimates().isOnProbation(node, context.now())
+        || (context.estimates().isStarved() && isHeard(node, context));
   }
 
   private static boolean answers(NodeId node, EventContext context) {

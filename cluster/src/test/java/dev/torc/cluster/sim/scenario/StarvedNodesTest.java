@@ -7,6 +7,7 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreStep;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -75,6 +76,37 @@ class StarvedNodesTest {
     hold.release();
     wan.pass(5_000);
     assertThat(reply).singleElement().asString().doesNotStartWith("-");
+  }
+
+  @Test
+  void aLateCommandNeedsNoSignOfStarvation() {
+    var wan = new Wan().regions(2, 2, 2);
+    var hold = wan.hold(BatchStep.Prepare.class, Schedule.ANY);
+    var reply = wan.pipe(wan.connect(0), "INCR counter");
+    wan.pass(2 * wan.config().timeoutMillis() + 200);
+    hold.release();
+    wan.pass(10_000);
+    assertThat(reply).containsExactly(":1");
+    assertThat(wan.call(wan.connect(0), "INCR counter")).containsExactly(":2");
+  }
+
+  /** Such a write has two phases, and the second one gets the time that the first one has left. */
+  @ParameterizedTest
+  @ValueSource(classes = {LendStep.class, StoreStep.Merge.class})
+  void aWriteAtANodeWithoutItsKeyOutlastsItsTimeout(Class<? extends StoreStep> late) {
+    var wan = new Wan().twoCenters(3, 2, Wan.UNLIMITED);
+    wan.cluster.nodes().forEach(node -> starve(node, wan.cluster.kernel().nextStream("processor")));
+    int other = IntStream.range(0, 6).filter(node -> IntStream.of(wan.replicas("late")).noneMatch(it -> it == node))
+        .findFirst().orElseThrow();
+    IntStream.range(0, 6).forEach(i -> wan.client(wan.connect(other), 5, turn -> "GET page" + turn));
+    wan.pass(5_000);
+    var holds = List.of(wan.hold(late, Schedule.ANY), wan.hold(StoreStep.Put.class, Schedule.ANY));
+    var reply = wan.pipe(wan.connect(other), "SET late v");
+    wan.pass(wan.config().timeoutMillis() + 1_000);
+    assertThat(reply).isEmpty();
+    holds.forEach(Schedule.Hold::release);
+    wan.pass(5_000);
+    assertThat(reply).containsExactly("+OK");
   }
 
   private static void starve(SimNode node, RandomStream random) {
