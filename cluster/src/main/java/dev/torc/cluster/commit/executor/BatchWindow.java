@@ -19,11 +19,11 @@ import java.util.List;
  *
  * <p>
  * Most of the cost of a small batch does not depend on its requests. So if several clients have lately been active at
- * once, it lingers after a small batch too. That ends when all of them wait, and takes no longer than the batch did.
+ * once, it lingers after a small batch too. That ends when all of them wait, or after twice the time of the batch.
  */
 public final class BatchWindow {
   private static final long MIN_LINGER_MILLIS = 1;
-  static final long MAX_LINGER_MILLIS = 6;
+  static final long MAX_LINGER_MILLIS = 8;
 
   /** A batch with fewer requests is small. */
   private static final int SMALL_BELOW = 8;
@@ -85,7 +85,7 @@ public final class BatchWindow {
     int awaited = isSmall ? (int) Math.ceil(clients) : Math.min(ENOUGH_REQUESTS, requests);
     if (awaited >= MIN_QUEUED && open == 0) {
       expected = awaited;
-      long millis = Math.clamp(isSmall ? tookMillis : 0, MIN_LINGER_MILLIS, MAX_LINGER_MILLIS);
+      long millis = Math.clamp(isSmall ? 2 * tookMillis : 0, MIN_LINGER_MILLIS, MAX_LINGER_MILLIS);
       long linger = ++lingers;
       timer.after(millis, () -> expected = linger == lingers ? 0 : expected);
     }

@@ -368,7 +368,7 @@ final class Execution extends CompositeCoordination {
         && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);
     } else if (isOnTrial() && !isProlonged() && awaitsBatch() && stage != Stage.IN_BATCH
-        && ageMillis(context) > request.leftMillis() / 3 && Slowness.isOnlyLate(keys, context)) {
+        && ageMillis(context) > request.leftMillis() / 3 && Slowness.deservesTime(keys, context)) {
       // Its batch might outlast its deadline. No batch of this executor has it, so it can still get a later one.
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     }
@@ -379,7 +379,8 @@ final class Execution extends CompositeCoordination {
    */
   private boolean isOverdue(EventContext context) {
     long timeoutMillis = context.config().timeoutMillis();
-    long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis), request.leftMillis() - timeoutMillis);
+    long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis),
+        request.leftMillis() - timeoutMillis - Slowness.extraMillis(request.key(), context));
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
     return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
         && !hasMetLongWork;

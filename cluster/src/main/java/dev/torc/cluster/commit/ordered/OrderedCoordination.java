@@ -83,6 +83,8 @@ public final class OrderedCoordination extends Coordination {
   private int anchor;
 
   private boolean isNearby;
+  /** Whether {@link Routes#onSent} has counted it. */
+  private boolean isCounted;
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
   private boolean wasGivenBack;
@@ -219,9 +221,21 @@ public final class OrderedCoordination extends Coordination {
         || (!keys.isEmpty() && (noted.isPresent()
             || (!onlyReads && (routes.usesAnchors(context.now()) || context.estimates().isStarved()
                 || Routes.lags(anchor, context)))))) {
-      send(context);
+      var first = routes.choose(anchor, passedOver, context);
+      isCounted = !onlyReads;
+      if (isCounted) {
+        routes.onSent(first, context);
+      }
+      sendTo(first, context);
     } else {
       sendNearby(context);
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    if (isCounted) {
+      routes.onReturned();
     }
   }
 

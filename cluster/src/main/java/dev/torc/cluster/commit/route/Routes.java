@@ -56,6 +56,7 @@ public final class Routes {
 
   private final long[] arrived = new long[Fitness.ALL_QUARTERS];
   private int pressure;
+  private int sent;
   private long anchorsUntilMillis = Long.MIN_VALUE;
   private long rivalUntilMillis = Long.MIN_VALUE;
 
@@ -277,6 +278,20 @@ public final class Routes {
   private static int queuedPressure(int anchor, EventContext context) {
     long micros = context.estimates().distanceMicros(first(anchor, context::isLive, context));
     return micros < CLOSE_MICROS ? HIGH_PRESSURE : QUEUED_PRESSURE;
+  }
+
+  /**
+   * A write of a client has gone to its anchor. If another one is on its way, it would have queued here. So the
+   * requests stay at a close executor, without a trial each second. {@link #onReturned} must follow.
+   */
+  public void onSent(NodeId executor, EventContext context) {
+    if (sent++ > 0 && usesAnchors(context.now()) && context.estimates().distanceMicros(executor) < CLOSE_MICROS) {
+      useAnchors(context.now());
+    }
+  }
+
+  public void onReturned() {
+    sent--;
   }
 
   /** Whether a write goes back to another event loop of this node, which does not know the pressure yet. */

@@ -36,6 +36,8 @@ public abstract class Coordination {
   private final long timeoutMillis;
   /** Added to the timeout for the bytes of the operation's values. */
   private long extraMillis;
+  /** The part of it that {@link #restMillis} has added. It delays no hint. */
+  private long advanceMillis;
   /** The ids of requests without an answer; the first {@code openCalls} are valid. */
   private long[] calls = new long[4];
   private int openCalls;
@@ -221,7 +223,7 @@ public abstract class Coordination {
   }
 
   public final long silenceMillis(CoordinatorConfig config) {
-    return Math.min(config.hintAfterMillis() + extraMillis, timeoutMillis(config) / 2);
+    return Math.min(config.hintAfterMillis() + extraMillis - advanceMillis, timeoutMillis(config) / 2);
   }
 
   /** Whether a request of this time has had no answer for {@code hint.after}, beyond the time of the network. */
@@ -307,7 +309,9 @@ public abstract class Coordination {
   /** The time for a further step with a fixed end. So the operation takes the time for starvation in advance. */
   public final long restMillis(Key key, EventContext context) {
     if (timeoutMillis == 0) {
+      long before = extraMillis;
       allowUpTo(context.config().timeoutMillis() + Slowness.extraMillis(key, context), context.config());
+      advanceMillis += extraMillis - before;
     }
     return leftMillis(context);
   }

@@ -20,7 +20,7 @@ public final class Slowness {
         : 0;
   }
 
-  static long extraMillis(Key key, EventContext context) {
+  public static long extraMillis(Key key, EventContext context) {
     return context.estimates().wasStarved() ? extraMillis(context.place(key).nodes().nodes(), context) : 0;
   }
 
@@ -30,7 +30,12 @@ public final class Slowness {
         .anyMatch(nodes -> nodes.isMoving() && nodes.nodes().stream().allMatch(node -> isHealthy(node, context)));
   }
 
-  /** Whether no fault explains why an ordered request is late. */
+  /** Whether a late ordered request may take up to the longest timeout. */
+  public static boolean deservesTime(List<Key> keys, EventContext context) {
+    return context.estimates().wasStarved() ? isOnlyLate(keys, context) : delaysEachExecutor(keys, context);
+  }
+
+  /** Whether no known fault explains why an ordered request is late. */
   public static boolean isOnlyLate(List<Key> keys, EventContext context) {
     return delaysEachExecutor(keys, context) || (canDecideEachBatch(context)
         && keys.stream().allMatch(key -> canServe(context.place(key).nodes().nodes(), context)));
@@ -50,7 +55,8 @@ public final class Slowness {
 
   private static boolean canServe(List<NodeId> replicas, EventContext context) {
     var live = replicas.stream().filter(context::isLive).toList();
-    return 2 * live.size() > replicas.size() && live.stream().allMatch(node -> isHealthy(node, context));
+    long whole = live.stream().filter(node -> !context.fitness(node).has(Fitness.Trouble.CATCHING_UP)).count();
+    return 2 * whole > replicas.size() && live.stream().allMatch(node -> isHealthy(node, context));
   }
 
   /** Whether the node is up, can store, and gives signs of life. */

@@ -34,9 +34,9 @@ class BatchWindowTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 500})
-  void aLingerIsShortAndTakesNoLongerThanItsBatch(long tookMillis) {
+  void aLingerIsShortAndFollowsTheTimeOfItsBatch(long tookMillis) {
     commitOften(4, NEAR_MICROS, tookMillis);
-    assertThat(lingerMillis).isEqualTo(Math.min(tookMillis, BatchWindow.MAX_LINGER_MILLIS));
+    assertThat(lingerMillis).isEqualTo(Math.min(2 * tookMillis, BatchWindow.MAX_LINGER_MILLIS));
     endOfLinger.run();
     assertThat(window.holdsBack(1)).isFalse();
   }
