@@ -2,6 +2,7 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.commit.executor.BatchWindow;
 import dev.torc.cluster.coordinator.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
@@ -69,7 +70,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     coordinator.reportTimes(waiting::onSpent);
     coordinator.reportWaits(waiting::onWait);
     coordinator.executor().window()
-        .setTimer((millis, task) -> turn.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
+        .setTimer(task -> turn.after(TimeUnit.MILLISECONDS.toNanos(BatchWindow.LINGER_MILLIS), () -> {
           task.run();
           perform(List::of);
         }));

@@ -145,11 +145,6 @@ public final class Executor {
     return count / inUse.getAsInt();
   }
 
-  /** The answer changes with the number of executors in use. */
-  boolean hasAnchor(int anchor) {
-    return anchor % inUse.getAsInt() == number;
-  }
-
   public BatchWindow window() {
     return window;
   }
@@ -177,7 +172,7 @@ public final class Executor {
   public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
     boolean sharesNoBatch = request.sending() == Request.Sending.NEARBY
         && (request.onlyReads() || request.keys().isEmpty());
-    if (!hasAnchor(request.anchor()) && !sharesNoBatch) {
+    if (request.anchor() % inUse.getAsInt() != number && !sharesNoBatch) {
       return new RelayCoordination(request, target);
     }
     var next = routes.handOver(request, context);

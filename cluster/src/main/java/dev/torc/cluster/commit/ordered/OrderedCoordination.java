@@ -14,7 +14,6 @@ import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.coordination.operation.Slowness;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
@@ -83,8 +82,6 @@ public final class OrderedCoordination extends Coordination {
   private int anchor;
 
   private boolean isNearby;
-  /** Whether {@link Routes#onSent} has counted it. */
-  private boolean isCounted;
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
   private boolean wasGivenBack;
@@ -221,21 +218,9 @@ public final class OrderedCoordination extends Coordination {
         || (!keys.isEmpty() && (noted.isPresent()
             || (!onlyReads && (routes.usesAnchors(context.now()) || context.estimates().isStarved()
                 || Routes.lags(anchor, context)))))) {
-      var first = routes.choose(anchor, passedOver, context);
-      isCounted = !onlyReads;
-      if (isCounted) {
-        routes.onSent(first, context);
-      }
-      sendTo(first, context);
+      send(context);
     } else {
       sendNearby(context);
-    }
-  }
-
-  @Override
-  public void onClosed() {
-    if (isCounted) {
-      routes.onReturned();
     }
   }
 
@@ -266,9 +251,7 @@ public final class OrderedCoordination extends Coordination {
 
   private void takeId(EventContext context) {
     requestId = once == null ? own.nextId() : once.id();
-    deadlineMillis = once == null
-        ? context.now().wallMillis() + (keys.isEmpty() ? leftMillis(context) : restMillis(mainKey(), context))
-        : once.deadlineMillis();
+    deadlineMillis = once == null ? context.now().wallMillis() + leftMillis(context) : once.deadlineMillis();
   }
 
   /** This node cannot know what has become of an earlier attempt of the client. */
@@ -507,7 +490,7 @@ public final class OrderedCoordination extends Coordination {
     return !hasInquired && !isLong && once == null && terms.timeoutMillis() == 0 && chosen.isMajority() && !onlyReads
         && !keys.isEmpty() && sending != Request.Sending.AFTER_LOSS
         && context.now().steadyMillis() < endsAtMillis() + inquiryMillis(context.config()) / 2
-        && Slowness.isOnlyLate(keys, context);
+        && Routes.isOnlyDelayed(keys, context);
   }
 
   private long inquiryMillis(CoordinatorConfig config) {
@@ -520,7 +503,6 @@ public final class OrderedCoordination extends Coordination {
    */
   private void inquire(EventContext context) {
     hasInquired = true;
-    passedOver.clear();
     isVoiding = true;
     allowUpTo(timeoutMillis(context.config()) + inquiryMillis(context.config()), context.config());
     noteSending(Request.Sending.AGAIN);

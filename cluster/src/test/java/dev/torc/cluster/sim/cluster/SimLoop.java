@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.executor.BatchWindow;
 import dev.torc.cluster.coordinator.Coordinator;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.sim.kernel.KernelLoop;
@@ -35,7 +36,7 @@ final class SimLoop implements Executor {
     var config = node.cluster().coordinatorConfig();
     this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen() / 2,
         config.timeoutMillis(), coordinator::farthestMillis);
-    coordinator.executor().window().setTimer((millis, task) -> kernel.after(millis, () -> execute(() -> {
+    coordinator.executor().window().setTimer(task -> kernel.after(BatchWindow.LINGER_MILLIS, () -> execute(() -> {
       task.run();
       afterEvent();
     })));

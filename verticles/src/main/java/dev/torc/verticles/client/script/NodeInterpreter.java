@@ -24,7 +24,6 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.server.InfoReport;
 import dev.torc.verticles.config.memory.HeapWatch;
 import dev.torc.verticles.time.SystemClock;
-import dev.torc.verticles.time.ThreadWaits;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,8 +47,6 @@ public final class NodeInterpreter implements Interpreter {
   /** Each may take a tenth of the heap. */
   private static final int MOST_ASIDE = 2;
   private static final long LOGGED_EVERY_NANOS = 1_000_000_000;
-  /** A script may wait for as long as it may run, and at least for this time. */
-  private static final long MIN_WAIT_MILLIS = 2_500;
   /** Redis cuts a line of its log at this size too. */
   private static final int MOST_LOGGED_BYTES = 1_024;
   private static final Bytes KILLED = Bytes.of("killed");
@@ -160,7 +157,7 @@ public final class NodeInterpreter implements Interpreter {
     private long killsBefore;
     private long batchBytes;
     /** Null if the request has no script. */
-    private ThreadWaits scriptWaits;
+    private ScriptWaits scriptWaits;
     /** Null unless the request has a long script. */
     private HeapWatch heapWatch;
 
@@ -185,7 +182,7 @@ public final class NodeInterpreter implements Interpreter {
       if (scriptWaits == null) {
         acquire(isAside ? runningAside : running);
         killsBefore = kills.get();
-        scriptWaits = ThreadWaits.begin();
+        scriptWaits = ScriptWaits.begin();
         heapWatch = isAside ? HeapWatch.begin() : null;
       }
     }
@@ -226,8 +223,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public long waitedNanos() {
-      long maxMillis = Math.max(MIN_WAIT_MILLIS, node.config().request().scriptMillis());
-      return scriptWaits == null ? 0 : scriptWaits.nanos(maxMillis);
+      return scriptWaits == null ? 0 : scriptWaits.nanos(node.config().request().scriptMillis());
     }
 
     @Override
