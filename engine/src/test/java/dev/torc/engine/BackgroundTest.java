@@ -1,5 +1,6 @@
 package dev.torc.engine;
 
+import static dev.torc.engine.Scratch.fetch;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,7 +38,8 @@ class BackgroundTest {
       var shard = engine.shards().getFirst();
       var blocked = new CountDownLatch(1);
       var entered = new CountDownLatch(1);
-      shard.submit(request(() -> {
+      // It writes, because the calling thread may answer a read itself.
+      shard.submit(new StepBatch(List.of(put("b", "1")), answers -> {
         entered.countDown();
         await(blocked);
       }));
@@ -64,7 +66,7 @@ class BackgroundTest {
     try (var engine = RocksEngine.open(Scratch.config(directory), host)) {
       var shard = engine.shards().getFirst();
       var over = new CompletableFuture<Void>();
-      shard.submit(request(() -> requestOnAndOn(shard, over)));
+      shard.submit(new StepBatch(List.of(put("b", "1")), answers -> requestOnAndOn(shard, over)));
       for (int i = 0; i < 20; i++) {
         shard.submit(background(() -> done.add("background")));
       }
@@ -93,9 +95,8 @@ class BackgroundTest {
     }
   }
 
-  /** It writes, because the calling thread may answer a read itself. */
   private static StepBatch request(Runnable then) {
-    return new StepBatch(List.of(put("b", "1")), answers -> then.run());
+    return new StepBatch(List.of(fetch("a")), answers -> then.run());
   }
 
   private static StepBatch background(Runnable then) {
