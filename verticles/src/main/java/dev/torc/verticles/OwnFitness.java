@@ -42,6 +42,7 @@ final class OwnFitness implements AutoCloseable {
     var catchUp = node.upkeep().catchUp();
     boolean isOpen = view.isFormed() && view.self().service() != Member.Service.STARTING;
     hasAskedForHints |= isOpen && hints != AwaitedHints.State.UNKNOWN && node.upkeep().knowsCatchUp();
+    judge.onRing(view.ring(), view.self().id(), now);
     var fitness = judge.judge(node.engine().fitness().with(Trouble.PAUSING, isPausing && isOpen)
         .with(Trouble.CLOCK, !view.trustsClock()).with(Trouble.CUT_OFF, view.self().access().isCutOff())
         .with(Trouble.LINK_FAILING,

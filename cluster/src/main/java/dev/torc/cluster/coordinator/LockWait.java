@@ -4,6 +4,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.read.ReadCoordination;
+import dev.torc.cluster.coordination.write.WriteCoordination;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
@@ -11,14 +12,17 @@ import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Dot;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
  * only after the locks that the step has found have ended. A read, or a step that lends, is then performed again. A
- * write is stored already, but two kinds are merged once more to learn what the batch has done. An increment returns
- * the whole count. A value with an expiry must replace a collection that the batch has created.
+ * write is stored already, but three kinds are merged once more to learn what the batch has done. An increment returns
+ * the whole count. A value with an expiry must replace a collection that the batch has created. A late write may rank
+ * below a batch that has not seen it, and must then be made again.
  *
  * <p>
  * A level that must not depend on a majority waits for a limited time beyond the round trip, and then takes the first
@@ -30,6 +34,7 @@ final class LockWait extends Coordination {
   private final long patienceMillis;
   private final BiConsumer<StoreAnswer, EventContext> then;
   private boolean isFree;
+  private boolean isLateWrite;
 
   /** @param then gets the answer that counts */
   LockWait(Call.OfOperation call, StoreAnswer.Locked locked, long patienceMillis, EventContext context,
@@ -42,7 +47,9 @@ final class LockWait extends Coordination {
   }
 
   private static long timeoutMillis(Call.OfOperation call, long patienceMillis, EventContext context) {
-    long leftMillis = call.operation().leftMillis(context);
+    long leftMillis = patienceMillis == Long.MAX_VALUE && call.step() instanceof StoreStep.OnKey step
+        ? call.operation().restMillis(step.key(), context)
+        : call.operation().leftMillis(context);
     return Math.min(leftMillis,
         Math.min(leftMillis, patienceMillis) + context.estimates().roundTripMillis(call.replica()));
   }
@@ -77,14 +84,23 @@ final class LockWait extends Coordination {
       onTimeout(context);
     } else {
       isFree = true;
+      isLateWrite = isLateWrite(context);
       secondStep().ifPresentOrElse(step -> context.ask(this, replica, step), () -> finish(locked.answer(), context));
     }
+  }
+
+  /** The rank of a batch lags by a timeout, so it hides no write that is younger. */
+  private boolean isLateWrite(EventContext context) {
+    return call.operation() instanceof WriteCoordination && call.step() instanceof StoreStep.Merge merge
+        && Hlc.millis(merge.incoming().version().greatestHlc()) + context.config().timeoutMillis() < context.now()
+            .wallMillis();
   }
 
   /** Empty if the first answer counts. */
   private Optional<StoreStep> secondStep() {
     if (!(call.step() instanceof StoreStep.OnKey step) || step.isReadOnly() || step instanceof LendStep
-        || step instanceof LoanStep || step instanceof StoreStep.Merge merge && merge.incoming().hasCounts()) {
+        || step instanceof LoanStep || isLateWrite
+        || step instanceof StoreStep.Merge merge && merge.incoming().hasCounts()) {
       return Optional.of(call.step());
     }
     if (!call.operation().mayUncoverCollection()) {
@@ -101,8 +117,11 @@ final class LockWait extends Coordination {
     return switch (locked.answer()) {
       case StoreAnswer.Stored first ->
         new StoreAnswer.Stored(first.dot(), first.record(), first.before().orUnseen(isUnseen), first.unseen());
-      case StoreAnswer.Merged first when second instanceof StoreAnswer.Merged again ->
-        new StoreAnswer.Merged(first.before().orUnseen(isUnseen), again.counts());
+      case StoreAnswer.Merged first when second instanceof StoreAnswer.Merged again -> {
+        boolean mayBeHidden = isLateWrite && again.before().actor() == Dot.BATCHES;
+        yield new StoreAnswer.Merged(
+            mayBeHidden ? first.before().or(again.before()) : first.before().orUnseen(isUnseen), again.counts());
+      }
       default -> second;
     };
   }

@@ -2,6 +2,8 @@ package dev.torc.cluster.fitness;
 
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Fitness.Trouble;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.time.Probation;
 import java.util.EnumMap;
@@ -37,6 +39,13 @@ public final class FitnessJudge {
     Stream.of(Trouble.DISK_FULL, Trouble.DISK_FAILING, Trouble.DISK_SLOW, Trouble.PAUSING, Trouble.CLOCK,
         Trouble.CUT_OFF, Trouble.LINK_FAILING)
         .forEach(trouble -> probations.put(trouble, new Probation(STABLE_MILLIS)));
+  }
+
+  /** A node that joins or leaves takes no anchors. It is busy with copies, and holds only a part of its keys. */
+  public void onRing(Ring ring, NodeId self, Moment now) {
+    if (ring.topology().flatMap(it -> it.member(self)).filter(it -> it.isJoining() || !it.isIn()).isPresent()) {
+      troubledAtMillis = now.steadyMillis();
+    }
   }
 
   /**

@@ -20,6 +20,7 @@ final class LocalHealth {
 
   /** A peer stands for all if no other one has answered for so long. */
   private static final long ALONE_MILLIS = 1_000;
+  private static final long LATELY_MILLIS = 30_000;
 
   /** The greatest recent delay, and the greatest one that an independent answer has confirmed. */
   private static final class Peak {
@@ -46,6 +47,7 @@ final class LocalHealth {
   private long peerOfPeak;
   private long otherPeerAtMillis = Long.MIN_VALUE / 2;
   private long fadedAtMillis = Long.MIN_VALUE / 2;
+  private long starvedAtMillis = Long.MIN_VALUE;
 
   /** The slack stays within half of the timeout, so that a request still outlasts a node that hangs. */
   LocalHealth(long timeoutMillis) {
@@ -71,9 +73,20 @@ final class LocalHealth {
   void onTime(long steadyMillis) {
     if (steadyMillis - fadedAtMillis >= FADE_MILLIS) {
       fadedAtMillis = steadyMillis;
+      starvedAtMillis = slackMillis() > 0 ? steadyMillis : starvedAtMillis;
       own.fade();
       peers.fade();
     }
+  }
+
+  /** Whether it has had a slack lately. On full cores, the slack comes and goes. */
+  boolean wasStarved() {
+    return slackMillis() > 0 || starvedAtMillis > fadedAtMillis - LATELY_MILLIS;
+  }
+
+  /** What a ping may wait for cores, at both of its ends. */
+  long noiseMillis() {
+    return 2 * own.confirmedMillis;
   }
 
   /** What each wait for a sign of life gets in addition. It is 0 on a node with enough CPU time. */

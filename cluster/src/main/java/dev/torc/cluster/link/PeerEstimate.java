@@ -141,7 +141,7 @@ final class PeerEstimate {
   void onStepTime(long millis) {
     longestMillis = Math.max(longestMillis, millis);
     if (++unsampled == STEPS_PER_SAMPLE) {
-      steps.onSample(1_000 * longestMillis);
+      steps.onSample(1_000 * longestMillis, 0);
       unsampled = 0;
       longestMillis = 0;
     }

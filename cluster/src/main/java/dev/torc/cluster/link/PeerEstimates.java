@@ -88,6 +88,11 @@ public final class PeerEstimates {
   /** Whether this node lacks CPU time. */
   public boolean isStarved() { return slackMillis() > 0; }
 
+  /** As {@link LocalHealth#wasStarved}. */
+  public boolean wasStarved() {
+    return health.wasStarved();
+  }
+
   /** @param mayWait whether the answer may wait for other nodes, as that of a whole operation or of a lock does */
   public void onAsked(NodeId node, boolean mayWait, long askedAt) {
     of(node).onAsked(mayWait, askedAt);
@@ -168,7 +173,7 @@ public final class PeerEstimates {
     var pings = of(peer).pings;
     health.onPeerStep(peer, pings.isKnown() ? micros / 1_000 - pings.distanceMillis() : 0, lastAwake);
     if (!isStarved() || !pings.isKnown() || micros < pings.distanceMicros()) {
-      pings.onSample(micros);
+      pings.onSample(micros, 1_000 * health.noiseMillis());
     }
     of(peer).latestPingMicros = micros;
   }

@@ -13,13 +13,17 @@ import java.util.function.ToIntFunction;
  * One pass over the deletions, slot by slot and page by page.
  *
  * <p>
- * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. A few pages
- * are in flight. A pass that has taken most of the interval may fall behind the writers, so it lists large pages.
+ * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. Beside
+ * requests, a pass begins with single small pages and rests, which delay no request much. Later, a few pages are in
+ * flight. A pass that has taken most of the interval may fall behind the writers, so it lists large pages.
  */
 final class Pass {
   /** A large page has the keys of so many usual ones. */
   static final int LARGE_PAGE = 4;
 
+  /** A usual page has the keys of so many small ones. */
+  static final int SMALL_PAGES = 4;
+  private static final long REST_MILLIS_FOR_KEY = 2;
   private static final int KEY_UNIT_BYTES = 4 << 10;
 
   interface Ended {
@@ -35,6 +39,8 @@ final class Pass {
   private final ArrayDeque<Window.Part> parts = new ArrayDeque<>();
   private ScanPoint next = ScanPoint.START;
   private int atWork;
+  private long gentleUntilMillis;
+  private long restUntilMillis = Long.MIN_VALUE;
   private long hurryFromMillis;
   private boolean isListing;
 
@@ -46,16 +52,24 @@ final class Pass {
     this.ended = ended;
   }
 
-  void begin(TaskContext context) {
+  /** @param hasTime whether the last pass has left time for rests */
+  void begin(boolean hasTime, TaskContext context) {
+    gentleUntilMillis = context.now().steadyMillis() + (hasTime ? config.intervalMillis() / 4 : 0);
     parts.addAll(window.parts(context.ring().firstReplicaRanges(context.self()), context.ring()));
     hurryFromMillis = context.now().steadyMillis() + config.intervalMillis() * 3 / 4;
     goOn(context);
   }
 
-  private void list(TaskContext context) {
-    if (atWork <= LARGE_PAGE * config.pageKeys() && !isListing && !parts.isEmpty()) {
+  /** Lists the next page, if it is due. */
+  void list(TaskContext context) {
+    long now = context.now().steadyMillis();
+    boolean isGentle = now < gentleUntilMillis && !context.isIdle();
+    boolean isDue = isGentle ? atWork == 0 && now >= restUntilMillis : atWork <= LARGE_PAGE * config.pageKeys();
+    if (isDue && !isListing && !parts.isEmpty()) {
       isListing = true;
-      int keys = config.pageKeys() * (context.now().steadyMillis() >= hurryFromMillis ? LARGE_PAGE : 1);
+      int keys = isGentle
+          ? Math.ceilDiv(config.pageKeys(), SMALL_PAGES)
+          : config.pageKeys() * (now >= hurryFromMillis ? LARGE_PAGE : 1);
       var part = parts.getFirst();
       context.ask(context.self(), new StoreStep.Leftovers(part.ranges(), next, part.horizon(), keys),
           config.timeoutMillis(), this::onPage);
@@ -72,6 +86,7 @@ final class Pass {
       if (page.next().isEnd()) {
         parts.removeFirst();
       }
+      restUntilMillis = context.now().steadyMillis() + REST_MILLIS_FOR_KEY * page.keys().size();
       atWork += page.keys().stream().mapToInt(Pass::weight).sum();
       for (var key : page.keys()) {
         new KeyReaping(key, replicasOf.applyAsInt(key), config, window, isOver, later -> onDone(key, later))

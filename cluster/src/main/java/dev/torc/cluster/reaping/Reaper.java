@@ -46,6 +46,8 @@ public final class Reaper implements BackgroundTask {
   private long ringDigest;
   private long nextRoundMillis = Long.MIN_VALUE;
   private Round round;
+  /** Whether the last pass has taken less than half of the interval. */
+  private boolean hasTime = true;
 
   /** @param replicasOf N of a key by the policy of its prefix; 0: the ring's */
   public Reaper(ReapingConfig config, ToIntFunction<Key> replicasOf) {
@@ -62,6 +64,10 @@ public final class Reaper implements BackgroundTask {
   @Override
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
+    if (round != null && round.pass != null) {
+      hasTime = now - round.beganMillis < config.intervalMillis() / 2;
+      round.pass.list(context);
+    }
     if (round == null && now >= nextRoundMillis && !context.ring().firstReplicaRanges(context.self()).isEmpty()) {
       nextRoundMillis = now + config.intervalMillis();
       if (Census.canAskAll(context) || isDivided(context.ring())) {
@@ -109,6 +115,8 @@ public final class Reaper implements BackgroundTask {
   /** One round. Answers that arrive after its end are ignored. */
   private final class Round {
     private final long beganMillis;
+    /** Null until the census has ended. */
+    private Pass pass;
 
     private Round(long beganMillis) {
       this.beganMillis = beganMillis;
@@ -128,8 +136,8 @@ public final class Reaper implements BackgroundTask {
         taken.removeFirst();
       }
       if (isOldEnough(taken.getFirst())) {
-        new Pass(config, replicasOf, new Window(taken.getFirst(), census), this::isOver, () -> round = null)
-            .begin(context);
+        pass = new Pass(config, replicasOf, new Window(taken.getFirst(), census), this::isOver, () -> round = null);
+        pass.begin(hasTime, context);
       } else {
         round = null;
       }

@@ -48,6 +48,8 @@ public record TopologyMember(RingMember place, Standing standing, Optional<Befor
   /** Whether slots still move because of the last change. */
   public boolean isChanging() { return before.isPresent(); }
 
+  public boolean isJoining() { return isIn() && before.filter(it -> it.standing == Standing.OUT).isPresent(); }
+
   /** Whether the last change was taken back, and slots still return. */
   public boolean isReturning() {
     return before.filter(entry()::equals).isPresent();

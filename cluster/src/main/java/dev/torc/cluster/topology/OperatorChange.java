@@ -246,8 +246,7 @@ public sealed interface OperatorChange extends TopologyChange {
 
   /** A cancel must keep the member. So a newcomer does not go back to the entry from before its join. */
   private static TopologyMember changed(TopologyMember member, Standing standing) {
-    boolean isJoining = member.isIn() && member.before().filter(it -> it.standing() == Standing.OUT).isPresent();
-    return (isJoining ? member.settled() : member).as(standing);
+    return (member.isJoining() ? member.settled() : member).as(standing);
   }
 
   /** The new entry of a member. */

@@ -7,10 +7,18 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Fitness.Duty;
 import dev.torc.cluster.message.Fitness.Trouble;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FitnessJudgeTest {
 
@@ -55,6 +63,21 @@ class FitnessJudgeTest {
     var share = new PauseShare();
     assertThat(IntStream.range(0, 1_000).anyMatch(i -> share.onSlept(40))).isFalse();
     assertThat(IntStream.range(0, 6).anyMatch(i -> share.onSlept(100))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aNodeThatJoinsOrLeavesTakesNoAnchors(boolean leaves) {
+    var joined = Topology.first(
+        Ring.of(IntStream.range(0, 4).mapToObj(i -> new RingMember(new NodeId(i + 1), i, 1, "", "")).toList(), 3));
+    var members = new ArrayList<>(joined.members());
+    var self = members.removeLast();
+    members.add(leaves ? self.as(TopologyMember.Standing.OUT) : TopologyMember.joining(self.place()));
+    for (var topology : List.of(joined.withMembers(members), joined)) {
+      now = now.plus(FitnessJudge.COLD_QUARTER_MILLIS);
+      judge.onRing(Ring.of(topology, Ring.empty()), self.id(), now);
+      assertThat(after(0, Fitness.FIT).quarters()).isEqualTo(topology.equals(joined) ? 1 : 0);
+    }
   }
 
   @Test

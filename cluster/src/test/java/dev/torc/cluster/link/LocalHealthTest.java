@@ -25,6 +25,18 @@ class LocalHealthTest {
   }
 
   @Test
+  void starvationIsRememberedForHalfAMinute() {
+    assertThat(health.wasStarved()).isFalse();
+    answer(100, 100, 100, -100);
+    answer(100, 100, 100, 0);
+    LongStream.range(0, 300).forEach(tick -> health.onTime(100 * tick));
+    assertThat(health.slackMillis()).isZero();
+    assertThat(health.wasStarved()).isTrue();
+    health.onTime(40_000);
+    assertThat(health.wasStarved()).isFalse();
+  }
+
+  @Test
   void theSlackLeavesHalfOfTheTimeoutAndEndsWithinTenSeconds() {
     answer(5_000, 5_000, 5_000, -5_000);
     answer(5_000, 5_000, 5_000, 0);

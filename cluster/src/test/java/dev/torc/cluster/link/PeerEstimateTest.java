@@ -129,12 +129,31 @@ class PeerEstimateTest {
   }
 
   @Test
+  void waitsForACoreAreNoDistanceUnlessTheyLast() {
+    isAway(1);
+    IntStream.range(0, RoundTrip.MAX_DOUBTED).forEach(i -> pingOnFullCores(30));
+    assertThat(estimates.distanceMicros(PEER)).isEqualTo(1_000);
+    IntStream.range(0, 4).forEach(i -> pingOnFullCores(35));
+    assertThat(estimates.distanceMicros(PEER)).isEqualTo(30_000);
+    IntStream.range(0, 4).forEach(i -> pingOnFullCores(100));
+    assertThat(estimates.distanceMicros(PEER)).as("no noise explains that").isEqualTo(100_000);
+    pingOnFullCores(2);
+    assertThat(estimates.distanceMicros(PEER)).isEqualTo(2_000);
+  }
+
+  @Test
   void aSlowNodeWithoutRequestsIsTriedAgainAfterTenSeconds() {
     answer(1, 400);
     pass(9_999);
     assertThat(estimates.isSlow(PEER, now)).isTrue();
     pass(1);
     assertThat(estimates.isSlow(PEER, now)).isFalse();
+  }
+
+  private void pingOnFullCores(long millis) {
+    now = now.plus(20);
+    estimates.onBusy(now);
+    estimates.onRoundTrip(PEER, 1_000 * millis);
   }
 
   private void isAway(long millis) {

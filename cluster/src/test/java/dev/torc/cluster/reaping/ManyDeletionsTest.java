@@ -50,6 +50,23 @@ class ManyDeletionsTest {
   }
 
   @Test
+  void besideRequestsAPassRestsBetweenSmallPagesForAQuarterOfItsInterval() {
+    var net = new ReapingNet(new ReapingConfig(HOUR, 0, ROUND, 1_000, PAGE));
+    net.upkeeps.forEach(upkeep -> upkeep.followLoad(() -> false));
+    for (int i = 0; i < 1_000; i++) {
+      delete(net, Key.of(Bytes.of("k" + i)));
+    }
+    int ofOnePageEach = NODES * PAGE / Pass.SMALL_PAGES;
+    net.pass(HOUR + ROUND);
+    net.pass(10);
+    assertThat(net.stores.getFirst().records()).hasSize(1_000 - ofOnePageEach);
+    net.pass(200);
+    assertThat(net.stores.getFirst().records()).hasSize(1_000 - 2 * ofOnePageEach);
+    net.pass(ROUND / 4);
+    assertThat(net.stores.getFirst().records()).isEmpty();
+  }
+
+  @Test
   void aPassWithManyDeletionsWorksOnTwoLargePagesAtOnce() {
     var net = new ReapingNet(new ReapingConfig(HOUR, LATE, 1, 1_000, 2));
     for (int i = 0; i < 1_000; i++) {

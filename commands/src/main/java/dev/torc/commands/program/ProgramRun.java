@@ -356,11 +356,14 @@ final class ProgramRun {
       throw new Stopped("ERR the script was stopped because the heap of its node is nearly full (setting: memory)"
           + NOTHING_WRITTEN);
     }
-    long tookNanos = nanos - startNanos;
-    keyspace.checkpoint(tookNanos > SHORT_WITH_WAITS_NANOS
-        || (tookNanos > SHORT_NANOS && tookNanos - setting.host.waitedNanos() > SHORT_NANOS));
+    keyspace.checkpoint(hasUsed(SHORT_NANOS, nanos - startNanos, setting.host));
     long lateNanos = nanos - scriptsEndNanos;
     return lateNanos > 0 && lateNanos > setting.host.waitedNanos();
+  }
+
+  /** Whether work of this duration has had the CPU time, or has held up other requests for too long. */
+  static boolean hasUsed(long cpuNanos, long tookNanos, ProgramHost host) {
+    return tookNanos > SHORT_WITH_WAITS_NANOS || (tookNanos > cpuNanos && tookNanos - host.waitedNanos() > cpuNanos);
   }
 
   /** A denial is reported also if its script fails. */

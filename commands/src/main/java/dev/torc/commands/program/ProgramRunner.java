@@ -83,7 +83,8 @@ public final class ProgramRunner {
       replyBytes += run.resultBytes();
       nanos = host.nanos();
       if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || replyBytes > ENOUGH_BYTES
-          || nanos - startNanos > ENOUGH_NANOS || setting.trace().filter(ScriptTrace::isEnough).isPresent()
+          || ProgramRun.hasUsed(ENOUGH_NANOS, nanos - startNanos, host)
+          || setting.trace().filter(ScriptTrace::isEnough).isPresent()
           || keyspace.writtenBytes() - firstBytes > ENOUGH_BYTES
           || keyspace.writtenRecords() - firstRecords > ENOUGH_RECORDS) {
         break;

@@ -70,6 +70,14 @@ class ProgramRunnerTest {
   }
 
   @Test
+  void waitsForACoreEndARequestOnlyAfterAQuarterOfASecond() {
+    node.stepNanos = 90_000_000;
+    node.waitedNanos = 10 * node.stepNanos;
+
+    assertThat(node.runAll(words("INCR n"), words("INCR n"), words("INCR n"), words("INCR n"))).hasSize(3);
+  }
+
+  @Test
   void nothingRunsIfTheTextOfAnyScriptIsMissing() {
     var call = node.script("return 1");
     node.texts.clear();

@@ -75,10 +75,9 @@ final class TopologyLog {
     if (!now.isIn() || before.get().isChanging() == now.isChanging()) {
       return Optional.empty();
     }
-    boolean wasOut = before.get().before().filter(it -> it.standing() == TopologyMember.Standing.OUT).isPresent();
     return Optional.of(now.isChanging()
         ? "changes its share"
-        : wasOut ? "has joined, and holds all its slots" : "has its share, and holds all its slots");
+        : before.get().isJoining() ? "has joined, and holds all its slots" : "has its share, and holds all its slots");
   }
 
   /** Names only, because the rules hold the hashes of passwords. */

@@ -2,7 +2,6 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.commit.executor.BatchWindow;
 import dev.torc.cluster.coordinator.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
@@ -70,7 +69,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     coordinator.reportTimes(waiting::onSpent);
     coordinator.reportWaits(waiting::onWait);
     coordinator.executor().window()
-        .setTimer(task -> turn.after(TimeUnit.MILLISECONDS.toNanos(BatchWindow.LINGER_MILLIS), () -> {
+        .setTimer((millis, task) -> turn.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
           task.run();
           perform(List::of);
         }));

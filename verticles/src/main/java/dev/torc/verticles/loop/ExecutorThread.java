@@ -1,12 +1,14 @@
 package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
+import dev.torc.cluster.commit.execution.Lane;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.config.memory.JavaMemory;
 import dev.torc.verticles.time.SystemClock;
+import dev.torc.verticles.time.ThreadWaits;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +26,7 @@ final class ExecutorThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorThread.class);
   private static final StoreAnswer UNANSWERED = new StoreAnswer.Failed(StoreAnswer.Cause.LOST,
       "no replica has answered");
+  private static final long MAX_WAIT_MILLIS = 230;
 
   private final RocksEngine engine;
   private final Interpreter interpreter;
@@ -69,17 +73,25 @@ final class ExecutorThread implements AutoCloseable {
   private Optional<String> run(Round<?> round) {
     try {
       engine.ledger().performWaiting();
-      long endNanos = SystemClock.nanos() + TimeUnit.MILLISECONDS.toNanos(round.lane().mostMillis());
       round.run(interpreter, look -> round.isRemote(look.key())
           ? askReplicas(look, round.lane().mostMillis())
           : engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
-          key -> engine.shardOf(key.slot()).isCold(key),
-          () -> SystemClock.nanos() - endNanos > 0 || thread.isShutdown());
+          key -> engine.shardOf(key.slot()).isCold(key), endOf(round.lane()));
       return Optional.empty();
     } catch (RuntimeException | StackOverflowError fault) {
       LOG.error("a round of ordered commands ended with an exception, and wrote nothing", fault);
       return Optional.of(fault.toString());
     }
+  }
+
+  /** A short round counts CPU time. Otherwise a busy node would run one request for each batch, however many wait. */
+  private BooleanSupplier endOf(Lane lane) {
+    long endNanos = SystemClock.nanos() + TimeUnit.MILLISECONDS.toNanos(lane.mostMillis());
+    var waits = ThreadWaits.begin();
+    return () -> {
+      long lateNanos = SystemClock.nanos() - endNanos;
+      return thread.isShutdown() || (lateNanos > 0 && (lane.isAside() || lateNanos > waits.nanos(MAX_WAIT_MILLIS)));
+    };
   }
 
   /** The event loop of a node that stops gives no answer. */

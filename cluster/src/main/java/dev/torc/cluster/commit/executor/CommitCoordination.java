@@ -206,9 +206,19 @@ final class CommitCoordination extends Coordination {
     }
     long tookMillis = tookMillis(context);
     // After a stall, the slow path is faster than the votes were.
-    await(Math.max(0, Voters.farMillis(votes.awaited(), context) - tookMillis)
-        + Math.max(Voters.LAST_VOTE_MILLIS, Math.min(tookMillis, patienceMillis(context) / 3)), context);
+    long nearMillis = Math.max(Voters.LAST_VOTE_MILLIS, Math.min(tookMillis, patienceMillis(context) / 3));
+    boolean isSplit = isSplit();
+    if (isSplit && lateAtMillis > context.now().steadyMillis() + nearMillis) {
+      lateAtMillis = NEVER;
+    }
+    await(nearMillis + (isSplit ? 0 : Math.max(0, Voters.farMillis(votes.awaited(), context) - tookMillis)), context);
     return true;
+  }
+
+  /** Whether majorities have voted, but differently. A new attempt among them ends before a far vote would arrive. */
+  private boolean isSplit() {
+    return !votes.conflicts.isEmpty() && votes.failure.isEmpty()
+        && draft.hasMajorities(node -> votes.wasAsked(node) && !votes.awaited().contains(node));
   }
 
   /** Whether all votes are expected before the slow path would end. */

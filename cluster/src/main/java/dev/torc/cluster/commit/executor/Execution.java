@@ -15,6 +15,7 @@ import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.Slowness;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
@@ -359,7 +360,7 @@ final class Execution extends CompositeCoordination {
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
-        && ((isOverdue(context) && !Routes.isOnlyDelayed(keys, context))
+        && ((isOverdue(context) && !Slowness.delaysEachExecutor(keys, context))
             || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
             || (failures > 0 && Routes.lags(request.anchor(), context)))) {
       refuse(UNANSWERED, context);
@@ -367,7 +368,7 @@ final class Execution extends CompositeCoordination {
         && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);
     } else if (isOnTrial() && !isProlonged() && awaitsBatch() && stage != Stage.IN_BATCH
-        && ageMillis(context) > request.leftMillis() / 3 && Routes.isOnlyDelayed(keys, context)) {
+        && ageMillis(context) > request.leftMillis() / 3 && Slowness.deservesTime(keys, context)) {
       // Its batch might outlast its deadline. No batch of this executor has it, so it can still get a later one.
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     }
@@ -378,7 +379,8 @@ final class Execution extends CompositeCoordination {
    */
   private boolean isOverdue(EventContext context) {
     long timeoutMillis = context.config().timeoutMillis();
-    long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis), request.leftMillis() - timeoutMillis);
+    long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis),
+        request.leftMillis() - timeoutMillis - Slowness.extraMillis(request.key(), context));
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
     return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
         && !hasMetLongWork;

@@ -145,6 +145,11 @@ public final class Executor {
     return count / inUse.getAsInt();
   }
 
+  /** The answer changes with the number of executors in use. */
+  boolean hasAnchor(int anchor) {
+    return anchor % inUse.getAsInt() == number;
+  }
+
   public BatchWindow window() {
     return window;
   }
@@ -172,7 +177,7 @@ public final class Executor {
   public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
     boolean sharesNoBatch = request.sending() == Request.Sending.NEARBY
         && (request.onlyReads() || request.keys().isEmpty());
-    if (request.anchor() % inUse.getAsInt() != number && !sharesNoBatch) {
+    if (!hasAnchor(request.anchor()) && !sharesNoBatch) {
       return new RelayCoordination(request, target);
     }
     var next = routes.handOver(request, context);

@@ -152,7 +152,9 @@ final class Retries {
     // It would also begin a killed script again.
     boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads())
         || !execution.killed.isEmpty();
-    if (!own.isEmpty() && (least < anchor || leavesNearby(execution, own)) && !stays) {
+    boolean hasMoved = execution.request.sending() == Request.Sending.FIRST && !execution.isAside
+        && !executor.hasAnchor(anchor);
+    if (!own.isEmpty() && (least < anchor || hasMoved || leavesNearby(execution, own)) && !stays) {
       execution.answer(
           new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
           context);

@@ -14,6 +14,7 @@ import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.Slowness;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
@@ -82,6 +83,8 @@ public final class OrderedCoordination extends Coordination {
   private int anchor;
 
   private boolean isNearby;
+  /** Whether {@link Routes#onSent} has counted it. */
+  private boolean isCounted;
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
   private boolean wasGivenBack;
@@ -218,9 +221,21 @@ public final class OrderedCoordination extends Coordination {
         || (!keys.isEmpty() && (noted.isPresent()
             || (!onlyReads && (routes.usesAnchors(context.now()) || context.estimates().isStarved()
                 || Routes.lags(anchor, context)))))) {
-      send(context);
+      var first = routes.choose(anchor, passedOver, context);
+      isCounted = !onlyReads;
+      if (isCounted) {
+        routes.onSent(first, context);
+      }
+      sendTo(first, context);
     } else {
       sendNearby(context);
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    if (isCounted) {
+      routes.onReturned();
     }
   }
 
@@ -251,7 +266,9 @@ public final class OrderedCoordination extends Coordination {
 
   private void takeId(EventContext context) {
     requestId = once == null ? own.nextId() : once.id();
-    deadlineMillis = once == null ? context.now().wallMillis() + leftMillis(context) : once.deadlineMillis();
+    deadlineMillis = once == null
+        ? context.now().wallMillis() + (keys.isEmpty() ? leftMillis(context) : restMillis(mainKey(), context))
+        : once.deadlineMillis();
   }
 
   /** This node cannot know what has become of an earlier attempt of the client. */
@@ -490,7 +507,7 @@ public final class OrderedCoordination extends Coordination {
     return !hasInquired && !isLong && once == null && terms.timeoutMillis() == 0 && chosen.isMajority() && !onlyReads
         && !keys.isEmpty() && sending != Request.Sending.AFTER_LOSS
         && context.now().steadyMillis() < endsAtMillis() + inquiryMillis(context.config()) / 2
-        && Routes.isOnlyDelayed(keys, context);
+        && Slowness.isOnlyLate(keys, context);
   }
 
   private long inquiryMillis(CoordinatorConfig config) {
@@ -503,6 +520,7 @@ public final class OrderedCoordination extends Coordination {
    */
   private void inquire(EventContext context) {
     hasInquired = true;
+    passedOver.clear();
     isVoiding = true;
     allowUpTo(timeoutMillis(context.config()) + inquiryMillis(context.config()), context.config());
     noteSending(Request.Sending.AGAIN);

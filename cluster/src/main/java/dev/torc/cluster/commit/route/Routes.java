@@ -1,6 +1,5 @@
 package dev.torc.cluster.commit.route;
 
-import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
@@ -57,6 +56,7 @@ public final class Routes {
 
   private final long[] arrived = new long[Fitness.ALL_QUARTERS];
   private int pressure;
+  private int sent;
   private long anchorsUntilMillis = Long.MIN_VALUE;
   private long rivalUntilMillis = Long.MIN_VALUE;
 
@@ -124,16 +124,6 @@ public final class Routes {
     return 2 * late > replicas.owners() && context.ring().members().stream().map(RingMember::id)
         .noneMatch(node -> !node.equals(context.self()) && context.isLive(node)
             && context.estimates().latestMillis(node, context.now()) < maxMillis);
-  }
-
-  /**
-   * Whether the cluster is slow without a fault, so that another executor would not be quicker. A moving slot needs the
-   * vote of each owner that stays.
-   */
-  public static boolean isOnlyDelayed(List<Key> keys, EventContext context) {
-    return context.estimates().isStarved() || keys.stream().map(key -> context.place(key).nodes())
-        .anyMatch(nodes -> nodes.isMoving()
-            && nodes.nodes().stream().allMatch(node -> Coordination.isHealthy(node, context)));
   }
 
   /** A node that lags gives its peers a quarter of a timeout. */
@@ -246,7 +236,9 @@ public final class Routes {
     if (!answers(node, context)) {
       context.estimates().onPassedOver(node, context.now());
     }
-    return !context.estimates().isOnProbation(node, context.now());
+    // A starved node may have taken its own delay for the peer's.
+    return !context.estimates().isOnProbation(node, context.now())
+        || (context.estimates().isStarved() && isHeard(node, context));
   }
 
   private static boolean answers(NodeId node, EventContext context) {
@@ -286,6 +278,20 @@ public final class Routes {
   private static int queuedPressure(int anchor, EventContext context) {
     long micros = context.estimates().distanceMicros(first(anchor, context::isLive, context));
     return micros < CLOSE_MICROS ? HIGH_PRESSURE : QUEUED_PRESSURE;
+  }
+
+  /**
+   * A write of a client has gone to its anchor. If another one is on its way, it would have queued here. So the
+   * requests stay at a close executor, without a trial each second. {@link #onReturned} must follow.
+   */
+  public void onSent(NodeId executor, EventContext context) {
+    if (sent++ > 0 && usesAnchors(context.now()) && context.estimates().distanceMicros(executor) < CLOSE_MICROS) {
+      useAnchors(context.now());
+    }
+  }
+
+  public void onReturned() {
+    sent--;
   }
 
   /** Whether a write goes back to another event loop of this node, which does not know the pressure yet. */

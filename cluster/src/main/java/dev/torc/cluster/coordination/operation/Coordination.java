@@ -1,7 +1,7 @@
 package dev.torc.cluster.coordination.operation;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.link.Remoteness;
-import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.Terms;
@@ -13,7 +13,6 @@ import dev.torc.protocol.command.option.Level;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One open operation. It gets events and returns its effects through the {@link EventContext}. The {@code Coordinator}
@@ -31,13 +30,14 @@ public abstract class Coordination {
 
   /** How long a level without a majority waits for a lock, beyond the round trip. */
   protected static final long WEAK_PATIENCE_MILLIS = 50;
-  private static final int MAX_STARVED_TIMEOUTS = 5;
 
   private final ReplyTarget target;
   /** 0: the configured timeout. */
   private final long timeoutMillis;
   /** Added to the timeout for the bytes of the operation's values. */
   private long extraMillis;
+  /** The part of it that {@link #restMillis} has added. It delays no hint. */
+  private long advanceMillis;
   /** The ids of requests without an answer; the first {@code openCalls} are valid. */
   private long[] calls = new long[4];
   private int openCalls;
@@ -91,7 +91,7 @@ public abstract class Coordination {
     if (!ReplicaOrder.needsMajority(level, replicas, context)) {
       return WEAK_PATIENCE_MILLIS;
     }
-    if (!level.countsHints() || canDecideEachBatch(context)) {
+    if (!level.countsHints() || Slowness.canDecideEachBatch(context)) {
       return Long.MAX_VALUE;
     }
     return ReplicaOrder.live(replicas, context) < majority
@@ -107,14 +107,6 @@ public abstract class Coordination {
     boolean passes = level.isLocal() && !ReplicaOrder.needsMajority(level, replicas, context)
         && 1_000 * context.estimates().farthestMillis(replicas.nodes()) > Remoteness.FIRST_STEP_MICROS;
     return passes ? 0 : lockPatienceMillis(level, replicas, context);
-  }
-
-  /** Whether too few members are down or cannot write to take the majority of any key. */
-  private static boolean canDecideEachBatch(EventContext context) {
-    var members = context.ring().members();
-    long down = members.stream().filter(it -> !context.isLive(it.id()) || takesNoWrites(it.id(), context)).count();
-    return down == 0 || context.requirements().replicaCounts(Optional.empty()).stream()
-        .allMatch(count -> 2 * down < Math.min(members.size(), count == 0 ? context.ring().replicas() : count));
   }
 
   /** The replica has answered, and waits for the end of a lock. So it is not silent. */
@@ -208,19 +200,11 @@ public abstract class Coordination {
    */
   protected final boolean allowForStarvation(List<NodeId> replicas, EventContext context) {
     var config = context.config();
-    var live = replicas.stream().filter(context::isLive).toList();
-    if (timeoutMillis == 0 && isAwaited() && openCalls > 0 && context.estimates().isStarved()
-        && 2 * live.size() > replicas.size() && live.stream().allMatch(node -> isHealthy(node, context))) {
-      allowUpTo(Math.min(timeoutMillis(config) + config.timeoutMillis(),
-          Math.min(MAX_STARVED_TIMEOUTS * config.timeoutMillis(), config.maxTimeoutMillis())), config);
+    if (timeoutMillis == 0 && isAwaited() && openCalls > 0) {
+      allowUpTo(config.timeoutMillis() + Math.min(timeoutMillis(config), Slowness.extraMillis(replicas, context)),
+          config);
     }
     return endsAtMillis > context.now().steadyMillis();
-  }
-
-  /** Whether the node is up, can store, and gives signs of life. It may be slow. */
-  public static boolean isHealthy(NodeId node, EventContext context) {
-    return context.isLive(node) && context.fitness(node).isFitTo(Fitness.Duty.STORE)
-        && (node.equals(context.self()) || context.silentMillis(node) < context.config().timeoutMillis() / 2);
   }
 
   /** The operation waits for the commit of a batch in pieces, and so does the one whose part it is. */
@@ -239,13 +223,15 @@ public abstract class Coordination {
   }
 
   public final long silenceMillis(CoordinatorConfig config) {
-    return Math.min(config.hintAfterMillis() + extraMillis, timeoutMillis(config) / 2);
+    return Math.min(config.hintAfterMillis() + extraMillis - advanceMillis, timeoutMillis(config) / 2);
   }
 
   /** Whether a request of this time has had no answer for {@code hint.after}, beyond the time of the network. */
   public final boolean isOverdue(NodeId node, long askedAtMillis, EventContext context) {
     // The values for a disk that hangs pile up, although none of them is on its way.
-    long transferMillis = takesNoWrites(node, context) ? 0 : context.estimates().transferMillis(node, askedAtMillis);
+    long transferMillis = Slowness.takesNoWrites(node, context)
+        ? 0
+        : context.estimates().transferMillis(node, askedAtMillis);
     return context.now().steadyMillis() - askedAtMillis >= silenceMillis(context.config())
         + context.estimates().roundTripMillis(node) + transferMillis;
   }
@@ -255,11 +241,7 @@ public abstract class Coordination {
    */
   public final boolean givesUp(NodeId replica, long askedAtMillis, EventContext context) {
     return !context.isLive(replica) || context.silentMillis(replica) >= silenceMillis(context.config())
-        || (takesNoWrites(replica, context) && isOverdue(replica, askedAtMillis, context));
-  }
-
-  private static boolean takesNoWrites(NodeId node, EventContext context) {
-    return context.fitness(node).has(Fitness.Trouble.DISK_FAILING);
+        || (Slowness.takesNoWrites(replica, context) && isOverdue(replica, askedAtMillis, context));
   }
 
   /** After this time, a request that costs much is sent to a further node. It moves values of this size. */
@@ -324,7 +306,17 @@ public abstract class Coordination {
     epoch = inEpoch;
   }
 
-  /** The time that is left, for an operation that replaces this one; at least 1. */
+  /** The time for a further step with a fixed end. So the operation takes the time for starvation in advance. */
+  public final long restMillis(Key key, EventContext context) {
+    if (timeoutMillis == 0) {
+      long before = extraMillis;
+      allowUpTo(context.config().timeoutMillis() + Slowness.extraMillis(key, context), context.config());
+      advanceMillis += extraMillis - before;
+    }
+    return leftMillis(context);
+  }
+
+  /** The time that is left; at least 1. */
   public final long leftMillis(EventContext context) {
     return Math.max(1, endsAtMillis - context.now().steadyMillis());
   }

@@ -20,7 +20,10 @@ public abstract class WriteQueue extends CompositeCoordination {
     public Request.Write within(Request.Write performed, EventContext context) {
       long waited = context.now().steadyMillis() - sinceMillis;
       long own = write.terms().timeoutMillis();
-      long millis = own > 0 ? own : context.config().timeoutMillis() + ByteTime.millis(performed.valueBytes());
+      long millis = own > 0
+          ? own
+          : context.config().timeoutMillis()
+              + Math.max(ByteTime.millis(performed.valueBytes()), Slowness.extraMillis(write.key(), context));
       return waited < context.config().speculateAfterMillis()
           ? performed
           : performed.within(Math.max(1, millis - waited));

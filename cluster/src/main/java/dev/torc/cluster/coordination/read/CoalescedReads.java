@@ -112,7 +112,8 @@ public final class CoalescedReads {
     }
 
     private Request.Read timed(Request.Read read, EventContext context) {
-      return new Request.Read(read.key(), read.terms().within(leftMillis(context)), read.bound(), read.selected());
+      return new Request.Read(read.key(), read.terms().within(restMillis(read.key(), context)), read.bound(),
+          read.selected());
     }
 
     @Override

@@ -421,7 +421,8 @@ public final class ReadCoordination extends ReplicaCoordination {
 
   /** The same request, within the time that is left. */
   private Request.Read sameRead(EventContext context) {
-    return new Request.Read(read.key(), read.terms().within(leftMillis(context)), read.bound(), read.selected());
+    return new Request.Read(read.key(), read.terms().within(restMillis(read.key(), context)), read.bound(),
+        read.selected());
   }
 
   private static PreferenceList owners(Request.Read read, EventContext context) {

@@ -39,7 +39,8 @@ final class WholeFirstCoordination extends CompositeCoordination {
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     context.end(this);
-    var rest = new Request.Read(read.key(), read.terms().within(leftMillis(context)), read.bound(), read.selected());
+    var rest = new Request.Read(read.key(), read.terms().within(restMillis(read.key(), context)), read.bound(),
+        read.selected());
     context.open(ReadCoordination.afterWhole(rest, target(), context));
   }
 

@@ -68,7 +68,7 @@ final class BorrowDot extends AskLenders {
     context.onSeen(chosen.dot().hlc());
     var record = new StoredRecord(chosen.past().with(chosen.dot()),
         List.of(new Sibling(chosen.dot(), write.content())));
-    context.open(WriteCoordination.ofStamped(write.within(leftMillis(context)),
+    context.open(WriteCoordination.ofStamped(write.within(restMillis(write.key(), context)),
         new StoreAnswer.Stored(chosen.dot(), record, StoreAnswer.Before.NOTHING), null, target(), context));
   }
 

@@ -174,7 +174,7 @@ public final class CoalescedWrites {
         boolean isAlone = it.target() instanceof ReplyTarget.Writer writer
             && writer.write().line() != Request.Write.NO_LINE && context.affinity().isAlone(writer);
         if (isRefused && (isLast || isAlone)) {
-          perform(it.write().within(leftMillis(context)), it.target(), context);
+          perform(it.write().within(restMillis(it.write().key(), context)), it.target(), context);
         } else {
           context.reply(it.target(), outcome);
         }

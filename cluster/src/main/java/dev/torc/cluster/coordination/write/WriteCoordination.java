@@ -284,7 +284,7 @@ public final class WriteCoordination extends Coordination {
   public void onMoved(NodeId replica, EventContext context) {
     if (dot == null) {
       context.end(this);
-      context.open(write.within(leftMillis(context)), target());
+      context.open(write.within(restMillis(write.key(), context)), target());
     } else if (replied) {
       onFailure(replica, Failure.LOST, context);
     } else {
@@ -548,7 +548,8 @@ public final class WriteCoordination extends Coordination {
     if (!replied && replication.quorum().verdict() == Quorum.Verdict.REACHED && before.isUnseen()
         && write.causality().context().isEmpty()) {
       context.end(this);
-      context.open(new CoverCoordination(write.within(leftMillis(context)), written(), phase == Phase.REPLICATING_ABOVE,
+      context.open(new CoverCoordination(write.within(restMillis(write.key(), context)), written(),
+          phase == Phase.REPLICATING_ABOVE,
           target()));
       return;
     }

@@ -50,6 +50,7 @@ final class SimGossip {
     boolean isPausing = pauses.onSlept(now - tickedMillis);
     tickedMillis = now;
     var before = fitness;
+    judge.onRing(cluster.ring(), node.id(), machine);
     var judged = judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
         .with(Trouble.CLOCK, !trustsClock).with(Trouble.CATCHING_UP, node.disk().store().isCatchingUp())
         .with(Trouble.AWAITING_HINTS, node.tasks().awaitedHints() == AwaitedHints.State.ARRIVING), false, machine);

@@ -1,6 +1,5 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.commit.executor.BatchWindow;
 import dev.torc.cluster.coordinator.Coordinator;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.sim.kernel.KernelLoop;
@@ -36,7 +35,7 @@ final class SimLoop implements Executor {
     var config = node.cluster().coordinatorConfig();
     this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen() / 2,
         config.timeoutMillis(), coordinator::farthestMillis);
-    coordinator.executor().window().setTimer(task -> kernel.after(BatchWindow.LINGER_MILLIS, () -> execute(() -> {
+    coordinator.executor().window().setTimer((millis, task) -> kernel.after(millis, () -> execute(() -> {
       task.run();
       afterEvent();
     })));

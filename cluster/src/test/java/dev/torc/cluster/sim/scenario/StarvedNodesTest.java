@@ -3,11 +3,17 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Content;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -51,7 +57,7 @@ class StarvedNodesTest {
     int[] nodes = wan.replicas("counter");
     var holds = List.of(wan.hold(BatchStep.Prepare.class, Schedule.ANY, nodes[2]), wan.hold(late, Schedule.ANY));
     var reply = wan.pipe(wan.connect(nodes[1]), "INCR counter");
-    wan.pass(2 * wan.config().timeoutMillis() + 200);
+    wan.pass(5 * wan.config().timeoutMillis() + 200);
     holds.forEach(Schedule.Hold::release);
     wan.pass(10_000);
 
@@ -77,12 +83,95 @@ class StarvedNodesTest {
     assertThat(reply).singleElement().asString().doesNotStartWith("-");
   }
 
+  @Test
+  void aLateCommandNeedsNoSignOfStarvation() {
+    var wan = new Wan().regions(2, 2, 2);
+    var hold = wan.hold(BatchStep.Prepare.class, Schedule.ANY);
+    var reply = wan.pipe(wan.connect(0), "INCR counter");
+    wan.pass(2 * wan.config().timeoutMillis() + 200);
+    hold.release();
+    wan.pass(10_000);
+    assertThat(reply).containsExactly(":1");
+    assertThat(wan.call(wan.connect(0), "INCR counter")).containsExactly(":2");
+  }
+
+  /** Such a write has two phases, and the second one gets the time that the first one has left. */
+  @ParameterizedTest
+  @ValueSource(classes = {LendStep.class, StoreStep.Merge.class})
+  void aWriteAtANodeWithoutItsKeyOutlastsItsTimeout(Class<? extends StoreStep> late) {
+    var wan = new Wan().twoCenters(3, 2, Wan.UNLIMITED);
+    wan.cluster.nodes().forEach(node -> starve(node, wan.cluster.kernel().nextStream("processor")));
+    int other = IntStream.range(0, 6).filter(node -> IntStream.of(wan.replicas("late")).noneMatch(it -> it == node))
+        .findFirst().orElseThrow();
+    IntStream.range(0, 6).forEach(i -> wan.client(wan.connect(other), 5, turn -> "GET page" + turn));
+    wan.pass(5_000);
+    var holds = List.of(wan.hold(late, Schedule.ANY), wan.hold(StoreStep.Put.class, Schedule.ANY));
+    var reply = wan.pipe(wan.connect(other), "SET late v");
+    wan.pass(wan.config().timeoutMillis() + 1_000);
+    assertThat(reply).isEmpty();
+    holds.forEach(Schedule.Hold::release);
+    wan.pass(5_000);
+    assertThat(reply).containsExactly("+OK");
+  }
+
+  /** The write is older than the lag of the batch's rank, and its merges meet the locks of that batch. */
+  @Test
+  void aLateWriteIsNotHiddenByABatchThatHasNotSeenIt() {
+    var wan = recovered();
+    int[] nodes = wan.replicas("k");
+    wan.call(wan.connect(nodes[0]), "SET k 1");
+    wan.pass(300);
+    var merges = wan.hold(StoreStep.Merge.class, Schedule.ANY);
+    wan.hold(BatchStep.Prepare.class, Schedule.ANY, nodes[2]);
+    var set = wan.send(nodes[2], Asked.write(Wan.key("k"), Content.of(Bytes.of("100")), Level.QUORUM).within(10_000));
+    wan.pass(7_500);
+    var ends = wan.hold(BatchStep.End.class, Schedule.ANY);
+    var increment = wan.sendAlone(nodes[0], "INCR k");
+    ends.awaitOne();
+    merges.release();
+    wan.pass(15);
+    ends.release();
+    wan.pass(1_000);
+    assertThat(set.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(increment.reply()).isEqualTo(":2");
+    assertThat(wan.get(nodes[0], "k").reply()).isEqualTo("100");
+  }
+
+  @Test
+  void anExecutorThatIsStuckAfterwardsSoonGivesItsRequestBack() {
+    var wan = recovered();
+    int[] nodes = wan.replicas("k");
+    wan.hold(BatchStep.Prepare.class, nodes[0], nodes[1], nodes[2]);
+    wan.useAnchors(nodes[1]);
+    var reply = wan.pipe(wan.connect(nodes[1]), "INCR k");
+    wan.pass(wan.config().timeoutMillis());
+    assertThat(reply).containsExactly(":1");
+  }
+
+  /** Nodes that were starved until some seconds ago. */
+  private static Wan recovered() {
+    var wan = new Wan().regions(2, 2, 2);
+    IntStream.range(0, 6).forEach(i -> wan.client(wan.connect(i % 3), 50, turn -> "GET page" + turn));
+    wan.cluster.nodes().forEach(node -> starve(node, wan.cluster.kernel().nextStream("processor"), wan.now() + 5_000));
+    wan.pass(20_000);
+    assertThat(wan.cluster.nodes()).map(node -> node.coordinator().estimates())
+        .allMatch(it -> it.wasStarved() && !it.isStarved());
+    return wan;
+  }
+
   private static void starve(SimNode node, RandomStream random) {
+    starve(node, random, Long.MAX_VALUE);
+  }
+
+  private static void starve(SimNode node, RandomStream random, long untilMillis) {
     var kernel = node.cluster().kernel();
+    if (kernel.now() >= untilMillis) {
+      return;
+    }
     node.pause();
     kernel.after(random.between(1, MAX_PAUSE_MILLIS), () -> {
       node.resume();
-      kernel.after(random.between(2, 20), () -> starve(node, random));
+      kernel.after(random.between(2, 20), () -> starve(node, random, untilMillis));
     });
   }
 }

@@ -24,6 +24,7 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.server.InfoReport;
 import dev.torc.verticles.config.memory.HeapWatch;
 import dev.torc.verticles.time.SystemClock;
+import dev.torc.verticles.time.ThreadWaits;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,8 @@ public final class NodeInterpreter implements Interpreter {
   /** Each may take a tenth of the heap. */
   private static final int MOST_ASIDE = 2;
   private static final long LOGGED_EVERY_NANOS = 1_000_000_000;
+  /** A script may wait for as long as it may run, and at least for this time. */
+  private static final long MIN_WAIT_MILLIS = 2_500;
   /** Redis cuts a line of its log at this size too. */
   private static final int MOST_LOGGED_BYTES = 1_024;
   private static final Bytes KILLED = Bytes.of("killed");
@@ -157,7 +160,7 @@ public final class NodeInterpreter implements Interpreter {
     private long killsBefore;
     private long batchBytes;
     /** Null if the request has no script. */
-    private ScriptWaits scriptWaits;
+    private ThreadWaits scriptWaits;
     /** Null unless the request has a long script. */
     private HeapWatch heapWatch;
 
@@ -182,7 +185,7 @@ public final class NodeInterpreter implements Interpreter {
       if (scriptWaits == null) {
         acquire(isAside ? runningAside : running);
         killsBefore = kills.get();
-        scriptWaits = ScriptWaits.begin();
+        scriptWaits = ThreadWaits.begin();
         heapWatch = isAside ? HeapWatch.begin() : null;
       }
     }
@@ -223,7 +226,8 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public long waitedNanos() {
-      return scriptWaits == null ? 0 : scriptWaits.nanos(node.config().request().scriptMillis());
+      long maxMillis = Math.max(MIN_WAIT_MILLIS, node.config().request().scriptMillis());
+      return scriptWaits == null ? 0 : scriptWaits.nanos(maxMillis);
     }
 
     @Override

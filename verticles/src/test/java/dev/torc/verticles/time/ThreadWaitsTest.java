@@ -1,18 +1,17 @@
-package dev.torc.verticles.client.script;
+package dev.torc.verticles.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.verticles.time.SystemClock;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
-class ScriptWaitsTest {
+class ThreadWaitsTest {
   private static final long NANOS = 50_000_000;
 
   @Test
   void timeWithoutTheCpuCountsAndTimeWithItDoesNot() {
     long startNanos = SystemClock.nanos();
-    var waits = ScriptWaits.begin();
+    var waits = ThreadWaits.begin();
     long endNanos = SystemClock.nanos() + 2 * NANOS;
     while (SystemClock.nanos() - endNanos < 0) {
       LockSupport.parkNanos(2 * NANOS);
@@ -22,6 +21,6 @@ class ScriptWaitsTest {
       Thread.onSpinWait();
     }
 
-    assertThat(waits.nanos(500)).isBetween(NANOS, SystemClock.nanos() - startNanos - NANOS / 2);
+    assertThat(waits.nanos(2_500)).isBetween(NANOS, SystemClock.nanos() - startNanos - NANOS / 2);
   }
 }
