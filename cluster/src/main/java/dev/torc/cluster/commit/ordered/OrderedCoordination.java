@@ -507,7 +507,7 @@ public final class OrderedCoordination extends Coordination {
     return !hasInquired && !isLong && once == null && terms.timeoutMillis() == 0 && chosen.isMajority() && !onlyReads
         && !keys.isEmpty() && sending != Request.Sending.AFTER_LOSS
         && context.now().steadyMillis() < endsAtMillis() + inquiryMillis(context.config()) / 2
-        && Slowness.isOnlyLate(keys, context);
+        && Slowness.deservesTime(keys, context);
   }
 
   private long inquiryMillis(CoordinatorConfig config) {

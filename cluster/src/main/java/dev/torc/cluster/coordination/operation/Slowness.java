@@ -36,7 +36,7 @@ public final class Slowness {
   }
 
   /** Whether no known fault explains why an ordered request is late. */
-  public static boolean isOnlyLate(List<Key> keys, EventContext context) {
+  private static boolean isOnlyLate(List<Key> keys, EventContext context) {
     return delaysEachExecutor(keys, context) || (canDecideEachBatch(context)
         && keys.stream().allMatch(key -> canServe(context.place(key).nodes().nodes(), context)));
   }

@@ -84,8 +84,8 @@ class StarvedNodesTest {
   }
 
   @Test
-  void aLateCommandNeedsNoSignOfStarvation() {
-    var wan = new Wan().regions(2, 2, 2);
+  void aLateCommandStillGetsTimeShortlyAfterStarvation() {
+    var wan = recovered();
     var hold = wan.hold(BatchStep.Prepare.class, Schedule.ANY);
     var reply = wan.pipe(wan.connect(0), "INCR counter");
     wan.pass(2 * wan.config().timeoutMillis() + 200);
