@@ -508,7 +508,7 @@ public final class SimNode {
   void onThrown(Throwable thrown) {
     var cause = thrown.getCause() == null ? thrown : thrown.getCause();
     cluster.kernel().trace(() -> index + " throws " + stackOf(cause));
-    cluster.violations().report(Invariant.NEVER_THROWS, cause + " at " + cause.getStackTrace()[0]);
+    cluster.violations().report(Invariant.NEVER_THROWS, stackOf(cause));
   }
 
   private static String stackOf(Throwable thrown) {
