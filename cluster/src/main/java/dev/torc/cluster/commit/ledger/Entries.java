@@ -94,19 +94,19 @@ final class Entries {
    * @param turn of this node among the voters. They start their recoveries one after the other, so that the first one
    *   is not preempted
    */
-  record Locking(BatchHeader header, long sinceMillis, int turn) {
+  record Locking(BatchHeader header, long sinceMillis, long patienceMillis, int turn) {
 
     long overdueAtMillis() {
-      return afterMillis(header.patienceMillis());
+      return afterMillis(patienceMillis);
     }
 
     /** From then on, only a batch with more than the least patience may still be under way. */
     long suspectAtMillis() {
-      return afterMillis(Math.min(header.patienceMillis(), BatchHeader.LEAST_PATIENCE_MILLIS));
+      return afterMillis(Math.min(patienceMillis, BatchHeader.LEAST_PATIENCE_MILLIS));
     }
 
-    private long afterMillis(long patienceMillis) {
-      return sinceMillis + patienceMillis + patienceMillis / 4 * turn;
+    private long afterMillis(long millis) {
+      return sinceMillis + millis + millis / 4 * turn;
     }
   }
 
@@ -192,6 +192,12 @@ final class Entries {
 
   boolean isLocking(long id) {
     return locking.containsKey(id);
+  }
+
+  /** A client's node has given up the executor of this batch. So its locks only get the time of one usual commit. */
+  void onPassedOver(long id) {
+    locking.computeIfPresent(id,
+        (key, it) -> new Locking(it.header, it.sinceMillis, it.header.patienceMillis() / 3, it.turn));
   }
 
   /** The row of a batch; empty if it cannot be read. */
@@ -290,8 +296,8 @@ final class Entries {
     if (next != null && next.isLocking()) {
       var header = next.open.header();
       locks.lock(id, next.open.batch().keys());
-      locking.putIfAbsent(id,
-          new Locking(header, now.steadyMillis(), Math.clamp(header.voters().indexOf(store.self()), 0, 4)));
+      int turn = Math.clamp(header.voters().indexOf(store.self()), 0, 4);
+      locking.putIfAbsent(id, new Locking(header, now.steadyMillis(), header.patienceMillis(), turn));
     } else if (before != null && before.isLocking()) {
       locks.unlock(id, before.open.batch().keys());
       lockMillis += now.steadyMillis() - locking.remove(id).sinceMillis;

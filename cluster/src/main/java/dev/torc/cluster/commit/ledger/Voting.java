@@ -256,6 +256,9 @@ final class Voting {
     for (var reply : batch.replies()) {
       var other = entries.findByRequest(reply.request());
       if (other != null && other.isLocking()) {
+        if (isPassedOver(other, batch.header())) {
+          entries.onPassedOver(other.id);
+        }
         return Optional.of(DECIDING);
       }
       if (other != null) {
@@ -270,6 +273,12 @@ final class Voting {
       }
     }
     return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places)));
+  }
+
+  /** Whether another executor has taken over a request of a small batch. */
+  private boolean isPassedOver(Entries.Kept locking, BatchHeader repeating) {
+    return locking.stampMillis < repeating.stampMillis() && !staged.has(locking.id)
+        && BatchHeader.executor(locking.id) != BatchHeader.executor(repeating.id());
   }
 
   private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, long batch, Moment now) {
