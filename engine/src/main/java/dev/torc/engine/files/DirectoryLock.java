@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Ensures that one process at a time uses a data directory. The kernel releases the lock when the process ends for any
@@ -19,8 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class DirectoryLock implements AutoCloseable {
   public static final String FILE = "torc.lock";
-  /** The files that this process has locked, by the identity that the file system gives them. */
-  private static final Set<Object> HELD = ConcurrentHashMap.newKeySet();
+  /**
+   * The files that this process has locked, by the identity that the file system gives them. A new file may get the
+   * identity of a deleted one as soon as its channel closes. So the monitor of the class guards both.
+   */
+  private static final Set<Object> HELD = new HashSet<>();
 
   private final FileChannel channel;
   private final Object identity;
@@ -35,25 +38,16 @@ public final class DirectoryLock implements AutoCloseable {
    *
    * @throws DirectoryInUseException if this process or another one holds the lock
    */
-  public static DirectoryLock take(Path directory) {
+  public static synchronized DirectoryLock take(Path directory) {
     try {
       Files.createDirectories(directory);
       var file = directory.resolve(FILE);
       var identity = identity(file);
-      if (!HELD.add(identity)) {
-        throw new DirectoryInUseException(directory);
-      }
-      FileChannel channel = null;
-      try {
-        channel = lock(file);
-      } finally {
-        if (channel == null) {
-          HELD.remove(identity);
-        }
-      }
+      var channel = HELD.contains(identity) ? null : lock(file);
       if (channel == null) {
         throw new DirectoryInUseException(directory);
       }
+      HELD.add(identity);
       return new DirectoryLock(channel, identity);
     } catch (IOException cause) {
       throw new EngineException("data directory " + directory + " cannot be used: " + cause, cause);
@@ -62,6 +56,10 @@ public final class DirectoryLock implements AutoCloseable {
 
   @Override
   public void close() {
+    release(channel, identity);
+  }
+
+  private static synchronized void release(FileChannel channel, Object identity) {
     if (!channel.isOpen()) {
       return;
     }
