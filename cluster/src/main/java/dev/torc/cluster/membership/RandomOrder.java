@@ -1,6 +1,8 @@
 package dev.torc.cluster.membership;
 
 import dev.torc.cluster.ring.NodeId;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -29,18 +31,9 @@ final class RandomOrder {
   /** Must not be called while there are no peers. */
   NodeId next() {
     if (next == order.length) {
-      shuffle();
+      Collections.shuffle(Arrays.asList(order), random);
       next = 0;
     }
     return order[next++];
-  }
-
-  private void shuffle() {
-    for (int i = order.length - 1; i > 0; i--) {
-      int other = random.nextInt(i + 1);
-      NodeId swapped = order[i];
-      order[i] = order[other];
-      order[other] = swapped;
-    }
   }
 }

@@ -15,18 +15,14 @@ public record MemberDigest(NodeId id, long generation, long version, long heartb
 
   /** Whether this digest is of a later entry of the same member, or of the same entry with a later heartbeat. */
   public boolean isNewerThan(MemberDigest other) {
-    return compare(generation, other.generation, version, other.version, heartbeat - other.heartbeat) > 0;
+    if (generation != other.generation) {
+      return generation > other.generation;
+    }
+    return version != other.version ? version > other.version : heartbeat > other.heartbeat;
   }
 
   /** Whether both digests are of one entry. Heartbeats may differ. */
   public boolean isOfSameEntryAs(MemberDigest other) {
     return generation == other.generation && version == other.version;
-  }
-
-  private static long compare(long generation, long otherGeneration, long version, long otherVersion, long heartbeats) {
-    if (generation != otherGeneration) {
-      return Long.compare(generation, otherGeneration);
-    }
-    return version != otherVersion ? Long.compare(version, otherVersion) : heartbeats;
   }
 }

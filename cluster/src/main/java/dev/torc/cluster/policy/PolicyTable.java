@@ -127,17 +127,8 @@ public final class PolicyTable {
   }
 
   private Policy longest(byte[] key) {
-    int low = 0;
-    int high = prefixes.length - 1;
-    while (low <= high) {
-      int middle = low + high >>> 1;
-      if (Arrays.compareUnsigned(prefixes[middle], key) <= 0) {
-        low = middle + 1;
-      } else {
-        high = middle - 1;
-      }
-    }
-    int place = longestPrefix(high, key);
+    int found = Arrays.binarySearch(prefixes, key, Arrays::compareUnsigned);
+    int place = longestPrefix(found < 0 ? -found - 2 : found, key);
     return place < 0 ? Policy.NONE : effective[place];
   }
 

@@ -2,22 +2,21 @@ package dev.torc.cluster.ring;
 
 import dev.torc.cluster.key.Slot;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
-import java.util.function.LongBinaryOperator;
 import java.util.stream.IntStream;
 
 /** An immutable set of slots. */
 public final class SlotSet {
-  public static final SlotSet NONE = new SlotSet(new long[Slot.COUNT / Long.SIZE]);
-  public static final SlotSet ALL = all();
+  public static final SlotSet NONE = new SlotSet(new BitSet());
+  public static final SlotSet ALL = where(slot -> true);
 
-  private final long[] words;
+  private final BitSet bits;
 
-  private SlotSet(long[] words) {
-    this.words = words;
+  private SlotSet(BitSet bits) {
+    this.bits = bits;
   }
 
   /**
@@ -26,24 +25,21 @@ public final class SlotSet {
    * @param replicas N of the keys; 0 is the ring's
    */
   public static SlotSet shared(Ring ring, NodeId one, NodeId other, int replicas) {
-    var words = new long[Slot.COUNT / Long.SIZE];
+    var bits = new BitSet(Slot.COUNT);
     for (int from = 0, end; from < Slot.COUNT; from = end) {
       end = ring.endOfRun(from);
       var list = ring.preferenceList(from, replicas);
-      boolean isShared = list.contains(one) && list.contains(other);
-      for (int slot = from; slot < end && isShared; slot++) {
-        words[slot >> 6] |= 1L << slot;
-      }
+      bits.set(from, end, list.contains(one) && list.contains(other));
     }
-    return new SlotSet(words);
+    return new SlotSet(bits);
   }
 
   public static SlotSet of(int... slots) {
-    var words = new long[Slot.COUNT / Long.SIZE];
-    for (int slot : slots) {
-      words[slot >> 6] |= 1L << slot;
-    }
-    return new SlotSet(words);
+    return of(IntStream.of(slots));
+  }
+
+  private static SlotSet of(IntStream slots) {
+    return new SlotSet(slots.collect(BitSet::new, BitSet::set, BitSet::or));
   }
 
   public static SlotSet of(List<SlotRange> ranges) {
@@ -52,29 +48,19 @@ public final class SlotSet {
     }
     var bits = new BitSet(Slot.COUNT);
     ranges.forEach(range -> bits.set(range.from(), range.to() + 1));
-    return new SlotSet(Arrays.copyOf(bits.toLongArray(), Slot.COUNT / Long.SIZE));
+    return new SlotSet(bits);
   }
 
   public static SlotSet where(IntPredicate condition) {
-    var words = new long[Slot.COUNT / Long.SIZE];
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      words[slot >> 6] |= condition.test(slot) ? 1L << slot : 0;
-    }
-    return new SlotSet(words);
-  }
-
-  private static SlotSet all() {
-    var words = new long[Slot.COUNT / Long.SIZE];
-    Arrays.fill(words, -1L);
-    return new SlotSet(words);
+    return of(IntStream.range(0, Slot.COUNT).filter(condition));
   }
 
   public boolean contains(int slot) {
-    return (words[slot >> 6] >>> slot & 1) != 0;
+    return bits.get(slot);
   }
 
   public SlotSet union(SlotSet other) {
-    return other == this ? this : combined(other, (own, others) -> own | others);
+    return other == this ? this : combined(other, BitSet::or);
   }
 
   public boolean containsAll(List<SlotRange> ranges) {
@@ -82,13 +68,14 @@ public final class SlotSet {
   }
 
   public SlotSet intersection(SlotSet other) {
-    return combined(other, (own, others) -> own & others);
+    return combined(other, BitSet::and);
   }
 
-  private SlotSet combined(SlotSet other, LongBinaryOperator operator) {
-    var both = new long[words.length];
-    Arrays.setAll(both, i -> operator.applyAsLong(words[i], other.words[i]));
-    return Arrays.equals(both, words) ? this : new SlotSet(both);
+  private SlotSet combined(SlotSet other, BiConsumer<BitSet, BitSet> operator) {
+    var both = new BitSet(Slot.COUNT);
+    both.or(bits);
+    operator.accept(both, other.bits);
+    return both.equals(bits) ? this : new SlotSet(both);
   }
 
   /** In ascending order. */
@@ -96,7 +83,6 @@ public final class SlotSet {
     if (this == ALL) {
       return SlotRange.ALL;
     }
-    var bits = BitSet.valueOf(words);
     var ranges = new ArrayList<SlotRange>();
     for (int from = bits.nextSetBit(0); from >= 0; from = bits.nextSetBit(ranges.getLast().to() + 1)) {
       ranges.add(new SlotRange(from, bits.nextClearBit(from) - 1));
@@ -105,23 +91,19 @@ public final class SlotSet {
   }
 
   public int size() {
-    int size = 0;
-    for (long word : words) {
-      size += Long.bitCount(word);
-    }
-    return size;
+    return bits.cardinality();
   }
 
-  public boolean isEmpty() { return size() == 0; }
+  public boolean isEmpty() { return bits.isEmpty(); }
 
   @Override
   public boolean equals(Object other) {
-    return other instanceof SlotSet that && Arrays.equals(words, that.words);
+    return other instanceof SlotSet that && bits.equals(that.bits);
   }
 
   @Override
   public int hashCode() {
-    return Arrays.hashCode(words);
+    return bits.hashCode();
   }
 
   @Override

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * A change of the wanted state, as an operator or a new node asks for it. The slots follow later ({@link Move}). A
@@ -249,18 +250,13 @@ public sealed interface OperatorChange extends TopologyChange {
     return (member.isJoining() ? member.settled() : member).as(standing);
   }
 
-  /** The new entry of a member. */
-  interface Entry {
-    TopologyMember of(TopologyMember present);
-  }
-
-  private static Optional<Topology> replaced(Topology present, NodeId id, Entry entry) {
+  private static Optional<Topology> replaced(Topology present, NodeId id, UnaryOperator<TopologyMember> entry) {
     var member = present.member(id);
-    if (member.isEmpty() || entry.of(member.get()).equals(member.get())) {
+    if (member.isEmpty() || entry.apply(member.get()).equals(member.get())) {
       return Optional.empty();
     }
     var members = new ArrayList<>(present.members());
-    members.replaceAll(it -> it.id().equals(id) ? entry.of(it) : it);
+    members.replaceAll(it -> it.id().equals(id) ? entry.apply(it) : it);
     return Optional.of(present.withMembers(apart(members, id)));
   }
 

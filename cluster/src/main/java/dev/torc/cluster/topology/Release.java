@@ -231,10 +231,6 @@ final class Release {
     together.end(context);
   }
 
-  private interface Heard {
-    void on(StoreAnswer answer);
-  }
-
   /** Some requests, and what follows when all are answered. */
   private final class Together {
     private final Consumer<TaskContext> then;
@@ -244,11 +240,11 @@ final class Release {
       waiting = 1;
     }
 
-    private void ask(NodeId node, StoreStep step, TaskContext context, Heard heard) {
+    private void ask(NodeId node, StoreStep step, TaskContext context, Consumer<StoreAnswer> heard) {
       waiting++;
       context.ask(node, step, TIMEOUT_MILLIS, (answer, later) -> {
         if (!isOver) {
-          heard.on(answer);
+          heard.accept(answer);
         }
         end(later);
       });

@@ -2,6 +2,8 @@ package dev.torc.cluster.membership.detection;
 
 import dev.torc.cluster.message.Suspicion;
 import dev.torc.cluster.ring.NodeId;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,17 +44,8 @@ public record HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, L
 
   /** Empty for this node itself and for an unknown one. */
   public Optional<PeerHealth> of(NodeId peer) {
-    int low = 0;
-    int high = peers.size() - 1;
-    while (low <= high) {
-      int middle = low + high >>> 1;
-      int order = peers.get(middle).peer().compareTo(peer);
-      if (order == 0) {
-        return Optional.of(peers.get(middle));
-      }
-      low = order < 0 ? middle + 1 : low;
-      high = order > 0 ? middle - 1 : high;
-    }
-    return Optional.empty();
+    var wanted = new PeerHealth(peer, 0, false, List.of());
+    int place = Collections.binarySearch(peers, wanted, Comparator.comparing(PeerHealth::peer));
+    return place < 0 ? Optional.empty() : Optional.of(peers.get(place));
   }
 }

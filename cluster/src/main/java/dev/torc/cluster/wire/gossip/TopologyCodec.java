@@ -26,8 +26,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 
 /**
  * The binary form of the topology, of the messages by which members agree on it, and of their votes. Neighbouring slots
@@ -95,29 +98,21 @@ public final class TopologyCodec {
     });
   }
 
-  private interface Reading<T> {
-    T from(ByteReader in);
-  }
-
-  private static <T> T decoded(byte[] bytes, Reading<T> reading) {
+  private static <T> T decoded(byte[] bytes, Function<ByteReader, T> reading) {
     var in = new ByteReader(bytes);
     int format = in.u8();
     if (format <= Format.FIRST || format > Format.CURRENT) {
       throw new MalformedException("a topology of format " + format + ", this node reads 2 to " + Format.CURRENT);
     }
-    T value = checked(() -> reading.from(in.inFormat(format)));
+    T value = checked(() -> reading.apply(in.inFormat(format)));
     in.end();
     return value;
   }
 
-  private interface Built<T> {
-    T value();
-  }
-
   /** The constructors refuse impossible values. */
-  private static <T> T checked(Built<T> built) {
+  private static <T> T checked(Supplier<T> built) {
     try {
-      return built.value();
+      return built.get();
     } catch (IllegalArgumentException impossible) {
       throw new MalformedException(impossible.getMessage());
     }
@@ -252,23 +247,20 @@ public final class TopologyCodec {
     return new Topology(epoch, cluster, members, terms, owners, moving, SlotEpochs.of(since), council, readUsers(in));
   }
 
-  private interface Written<T> {
-    void to(T value, ByteWriter out);
-  }
-
   /**
    * Each run of slots with equal values: its length and the value.
    *
    * @param ends the first slot behind a slot that may have another value
    */
-  private static <T> void runs(IntFunction<T> values, IntUnaryOperator ends, Written<T> written, ByteWriter out) {
+  private static <T> void runs(IntFunction<T> values, IntUnaryOperator ends, BiConsumer<T, ByteWriter> written,
+      ByteWriter out) {
     for (int from = 0, end; from < Slot.COUNT; from = end) {
       T value = values.apply(from);
       end = ends.applyAsInt(from);
       while (end < Slot.COUNT && values.apply(end).equals(value)) {
         end = ends.applyAsInt(end);
       }
-      written.to(value, out.varint(end - from));
+      written.accept(value, out.varint(end - from));
     }
   }
 
@@ -277,14 +269,14 @@ public final class TopologyCodec {
     void on(int from, int to, T value);
   }
 
-  private static <T> void readRuns(ByteReader in, Reading<T> reading, Run<T> run) {
+  private static <T> void readRuns(ByteReader in, Function<ByteReader, T> reading, Run<T> run) {
     for (int from = 0, to; from < Slot.COUNT; from = to) {
       int length = in.intVarint();
       if (length < 1 || length > Slot.COUNT - from) {
         throw new MalformedException(length + " slots after " + from);
       }
       to = from + length;
-      run.on(from, to, reading.from(in));
+      run.on(from, to, reading.apply(in));
     }
   }
 
