@@ -1,5 +1,6 @@
 package dev.torc.cluster.key;
 
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
@@ -65,9 +66,7 @@ public record Key(Bytes bytes, int slot, long position, int database) implements
     int length = bytes.size();
     var joined = Arrays.copyOf(bytes.array(), length + id.size() + LENGTH_BYTES);
     System.arraycopy(id.array(), 0, joined, length, id.size());
-    for (int i = 0; i < LENGTH_BYTES; i++) {
-      joined[joined.length - 1 - i] = (byte) (length >>> 8 * i);
-    }
+    BigEndian.put(length, joined, joined.length - LENGTH_BYTES);
     return new Key(Bytes.of(joined), slot, firstElement() + place(id), ELEMENTS + database);
   }
 

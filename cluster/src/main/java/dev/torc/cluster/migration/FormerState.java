@@ -10,6 +10,7 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -109,10 +110,7 @@ public record FormerState(Stage stage, Ballot accepted, StoredRecord value, Opti
 
   /** The first byte is the stage. The former releases wrote 1 there. */
   public Bytes encode() {
-    var bytes = new byte[1 + body.size()];
-    bytes[0] = (byte) (stage.ordinal() + 1);
-    System.arraycopy(body.array(), 0, bytes, 1, body.size());
-    return Bytes.of(bytes);
+    return new ByteWriter(1 + body.size()).u8(stage.ordinal() + 1).raw(body.array(), 0, body.size()).finish();
   }
 
   /** @throws MalformedException if the bytes are not exactly one state */

@@ -34,10 +34,7 @@ final class MigrationCodec {
 
   static void write(MigrationAnswer answer, ByteWriter out) {
     switch (answer) {
-      case MigrationAnswer.Open open -> {
-        out.u8(OPEN).all(open.keys(), (it, to) -> to.put(it));
-        out.bool(open.hasReadAll());
-      }
+      case MigrationAnswer.Open open -> out.u8(OPEN).all(open.keys(), Key::write).bool(open.hasReadAll());
       case MigrationAnswer.Held held -> RecordCodec.write(held.record(), out.u8(STATE).bytes(held.state()));
     }
   }

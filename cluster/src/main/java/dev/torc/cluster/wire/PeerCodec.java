@@ -234,18 +234,12 @@ public final class PeerCodec {
             CausalityCodec.writeDot(written.dot(), out.u8(WRITTEN)).bool(written.existed()).u8(written.replicas()));
       case Outcome.Refused refused -> out.u8(REFUSED).u8(refused.reason().ordinal()).text(refused.detail());
       case Outcome.Uncertain uncertain -> out.u8(UNCERTAIN).text(uncertain.detail());
-      case Outcome.Found found -> {
-        RecordCodec.write(found.record(), out.u8(FOUND));
-        out.u8(found.replicas()).i64(found.staleMillis());
-      }
-      case Outcome.Incremented it -> {
-        RecordCodec.writeVersion(it.version(), out.u8(INCREMENT).u8(NUMBER).i64(it.number()));
-        out.u8(it.replicas());
-      }
-      case Outcome.NotIncremented it -> {
-        RecordCodec.writeVersion(VersionVector.EMPTY, out.u8(INCREMENT).u8(NO_NUMBER).text(it.error()));
-        out.u8(0);
-      }
+      case Outcome.Found found ->
+        RecordCodec.write(found.record(), out.u8(FOUND)).u8(found.replicas()).i64(found.staleMillis());
+      case Outcome.Incremented it ->
+        RecordCodec.writeVersion(it.version(), out.u8(INCREMENT).u8(NUMBER).i64(it.number())).u8(it.replicas());
+      case Outcome.NotIncremented it ->
+        RecordCodec.writeVersion(VersionVector.EMPTY, out.u8(INCREMENT).u8(NO_NUMBER).text(it.error())).u8(0);
       case Outcome.Executed it -> OrderedCodec.write(it, out.u8(EXECUTED));
       case Outcome.LacksTime it -> out.u8(LACKS_TIME).varint(it.bytes());
       case Outcome.Redirected it -> OrderedCodec.write(it, out.u8(REDIRECTED));

@@ -270,14 +270,10 @@ final class StepCodec {
       case StoreAnswer.HeldVersion held ->
         RecordCodec.writeVersion(held.version(), out.u8(HELD_VERSION).varint(held.siblings()));
       case StoreAnswer.HeldPage held -> RecordCodec.write(held.record(), out.u8(HELD_PAGE).varint(held.lastPlace()));
-      case StoreAnswer.HeldPageSum held -> {
-        RecordCodec.write(held.record(), out.u8(HELD_PAGE_SUM));
-        out.varint(held.lastPlace()).i64(held.sum());
-      }
-      case StoreAnswer.HeldRange held -> {
-        RecordCodec.write(held.record(), out.u8(HELD_RANGE));
-        SurveyCodec.write(held.others(), out);
-      }
+      case StoreAnswer.HeldPageSum held ->
+        RecordCodec.write(held.record(), out.u8(HELD_PAGE_SUM)).varint(held.lastPlace()).i64(held.sum());
+      case StoreAnswer.HeldRange held ->
+        SurveyCodec.write(held.others(), RecordCodec.write(held.record(), out.u8(HELD_RANGE)));
       case StoreAnswer.Seen seen -> SurveyCodec.write(seen, out.u8(SEEN));
       case StoreAnswer.ElementSums it -> out.u8(ELEMENT_SUMS)
           .all(it.parts(), (part, to) -> to.varint(part.count()).varint(part.bytes()).i64(part.checksum()))
@@ -286,10 +282,7 @@ final class StepCodec {
         RecordCodec.writeVersion(lent.past(), CausalityCodec.writeDot(lent.dot(), out.u8(LENT_DOT)));
       case StoreAnswer.LentActor lent -> RecordCodec.write(lent.record(), out.u8(LENT_ACTOR).i64(lent.actor()));
       case StoreAnswer.Merged merged -> writeMerged(merged, out.u8(MERGED));
-      case StoreAnswer.Page page -> {
-        out.u8(PAGE).all(page.keys(), (it, to) -> to.put(it));
-        writePoint(page.next(), out);
-      }
+      case StoreAnswer.Page page -> writePoint(page.next(), out.u8(PAGE).all(page.keys(), Key::write));
       case StoreAnswer.Counted counted -> out.u8(COUNTED).i64(counted.keys());
       case StoreAnswer.Failed failed -> out.u8(FAILED).u8(failed.cause().ordinal()).text(failed.reason());
       case ReapAnswer answered -> ReapCodec.write(answered, out.u8(FROM_REAPING));

@@ -99,10 +99,8 @@ final class SurveyCodec {
   }
 
   static void write(Survey survey, ByteWriter out) {
-    out.bool(survey.isCounted()).i64(survey.sum()).varint(survey.count()).varint(survey.listed().size());
-    for (var element : survey.listed()) {
-      RecordCodec.write(element.record(), out.bytes(element.id()));
-    }
+    out.bool(survey.isCounted()).i64(survey.sum()).varint(survey.count());
+    out.all(survey.listed(), (element, to) -> RecordCodec.write(element.record(), to.bytes(element.id())));
     out.optional(survey.next(), (place, to) -> to.bytes(place));
     StepCodec.writeIds(survey.changed(), out);
   }

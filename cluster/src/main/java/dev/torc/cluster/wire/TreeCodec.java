@@ -82,13 +82,10 @@ final class TreeCodec {
 
   static void write(TreeAnswer answer, ByteWriter out) {
     switch (answer) {
-      case TreeAnswer.Compared compared -> {
-        out.u8(COMPARED).varint(compared.nodes().size());
-        for (var differing : compared.nodes()) {
-          out.varint(differing.node());
-          differing.children().forEach(out::i64);
-        }
-      }
+      case TreeAnswer.Compared compared -> out.u8(COMPARED).all(compared.nodes(), (differing, to) -> {
+        to.varint(differing.node());
+        differing.children().forEach(to::i64);
+      });
       case TreeAnswer.Digested digested -> {
         out.u8(DIGESTED).all(digested.keys(), (digest, to) -> to.put(digest.key()).i64(digest.hash()));
         StepCodec.writePoint(digested.next(), out);
@@ -101,7 +98,7 @@ final class TreeCodec {
   static StoreAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case COMPARED -> readCompared(in);
+      case COMPARED -> new TreeAnswer.Compared(in.all(TreeCodec::readDiffering));
       case DIGESTED -> {
         var keys = in.all(9, each -> new TreeAnswer.Digest(Key.read(each), each.i64()));
         yield new TreeAnswer.Digested(keys, StepCodec.readPoint(in));
@@ -112,21 +109,16 @@ final class TreeCodec {
     };
   }
 
-  private static TreeAnswer.Compared readCompared(ByteReader in) {
-    int count = in.count(1);
-    var nodes = new ArrayList<TreeAnswer.Differing>(count);
-    for (int i = 0; i < count; i++) {
-      int node = in.intVarint();
-      if (!TreeNodes.isNode(node)) {
-        throw new MalformedException("no node of a tree: " + node);
-      }
-      var children = new ArrayList<Long>();
-      for (int child = 0; child < TreeNodes.FAN_OUT && !TreeNodes.isLeaf(node); child++) {
-        children.add(in.i64());
-      }
-      nodes.add(new TreeAnswer.Differing(node, children));
+  private static TreeAnswer.Differing readDiffering(ByteReader in) {
+    int node = in.intVarint();
+    if (!TreeNodes.isNode(node)) {
+      throw new MalformedException("no node of a tree: " + node);
     }
-    return new TreeAnswer.Compared(nodes);
+    var children = new ArrayList<Long>();
+    for (int child = 0; child < TreeNodes.FAN_OUT && !TreeNodes.isLeaf(node); child++) {
+      children.add(in.i64());
+    }
+    return new TreeAnswer.Differing(node, children);
   }
 
   private static void writeScope(TreeStep.Scope scope, ByteWriter out) {

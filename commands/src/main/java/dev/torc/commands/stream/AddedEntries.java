@@ -31,12 +31,8 @@ public record AddedEntries(KeyName key, StreamId previous, List<StreamEntry> ent
   }
 
   public static AddedEntries read(ByteReader in) {
-    return new AddedEntries(new KeyName(in.below(KeyspaceCommand.DATABASES), in.bytes()), readId(in),
-        in.all(entry -> new StreamEntry(readId(entry), entry.all(ByteReader::bytes))));
-  }
-
-  private static StreamId readId(ByteReader in) {
-    return new StreamId(in.i64(), in.i64());
+    return new AddedEntries(new KeyName(in.below(KeyspaceCommand.DATABASES), in.bytes()), Layout.readId(in),
+        in.all(entry -> new StreamEntry(Layout.readId(entry), entry.all(ByteReader::bytes))));
   }
 
   public ByteWriter write(ByteWriter out) {

@@ -4,6 +4,7 @@ import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
@@ -49,8 +50,8 @@ final class Layout {
     static final Header EMPTY = new Header(0, StreamId.ZERO, StreamId.ZERO, 0, StreamId.ZERO);
 
     static Header of(KeyElement element) {
-      var in = new Reader(element);
-      return new Header(in.number(), in.id(), in.id(), in.number(), in.id());
+      var in = reader(element);
+      return new Header(in.i64(), readId(in), readId(in), in.i64(), readId(in));
     }
 
     KeyElement element() {
@@ -73,8 +74,8 @@ final class Layout {
    */
   record Group(Bytes name, StreamId lastId, long entriesRead) {
     static Group of(KeyElement element) {
-      var in = new Reader(element);
-      return new Group(element.name().slice(1, element.name().size()), in.id(), in.number());
+      var in = reader(element);
+      return new Group(element.name().slice(1, element.name().size()), readId(in), in.i64());
     }
 
     KeyElement element() {
@@ -100,10 +101,10 @@ final class Layout {
     }
 
     static Consumer of(Bytes group, KeyElement element) {
-      var in = new Reader(element);
-      long seenMillis = in.number();
+      var in = reader(element);
+      long seenMillis = in.i64();
       return new Consumer(element.name().slice(1 + Integer.BYTES + group.size(), element.name().size()), seenMillis,
-          in.number(), in.hasMore() ? in.number() : seenMillis, in.hasMore() && in.number() == 1);
+          in.i64(), in.remaining() > 0 ? in.i64() : seenMillis, in.remaining() > 0 && in.i64() == 1);
     }
 
     KeyElement element(Bytes group) {
@@ -116,8 +117,8 @@ final class Layout {
   record Pending(StreamId id, Bytes consumer, long deliveredMillis, long deliveries) {
     static Pending of(KeyElement element) {
       var value = element.value();
-      var in = new Reader(element);
-      return new Pending(idOf(element), value.slice(2 * Long.BYTES, value.size()), in.number(), in.number());
+      var in = reader(element);
+      return new Pending(idOf(element), value.slice(2 * Long.BYTES, value.size()), in.i64(), in.i64());
     }
 
     KeyElement element(Bytes group) {
@@ -134,40 +135,6 @@ final class Layout {
     }
   }
 
-  /** Reads the value of an element from its beginning. */
-  private static final class Reader {
-    private final Bytes value;
-    private int at;
-
-    private Reader(KeyElement element) {
-      value = element.value();
-    }
-
-    private boolean hasMore() {
-      return at < value.size();
-    }
-
-    private long number() {
-      return BigEndian.read(value, pass(Long.BYTES));
-    }
-
-    private StreamId id() {
-      return StreamId.read(value, pass(StreamId.BYTES));
-    }
-
-    private Bytes field() {
-      int size = BigEndian.readInt(value, pass(Integer.BYTES));
-      int from = pass(size);
-      return value.slice(from, from + size);
-    }
-
-    /** Returns where these bytes begin. */
-    private int pass(int size) {
-      at += size;
-      return at - size;
-    }
-  }
-
   // ---- entries
 
   static KeyElement element(StreamEntry entry) {
@@ -181,9 +148,9 @@ final class Layout {
 
   static StreamEntry entryOf(KeyElement element) {
     var fields = new ArrayList<Bytes>();
-    var in = new Reader(element);
-    while (in.hasMore()) {
-      fields.add(in.field());
+    var in = reader(element);
+    while (in.remaining() > 0) {
+      fields.add(in.raw(in.i32()));
     }
     return new StreamEntry(idOf(element), fields);
   }
@@ -191,6 +158,14 @@ final class Layout {
   /** Of an entry, or of a pending one. */
   static StreamId idOf(KeyElement element) {
     return StreamId.read(element.name(), element.name().size() - StreamId.BYTES);
+  }
+
+  private static ByteReader reader(KeyElement element) {
+    return new ByteReader(element.value().array());
+  }
+
+  static StreamId readId(ByteReader in) {
+    return new StreamId(in.i64(), in.i64());
   }
 
   // ---- names

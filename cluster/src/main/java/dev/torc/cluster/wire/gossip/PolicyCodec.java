@@ -13,8 +13,6 @@ import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -62,13 +60,9 @@ public final class PolicyCodec {
       throw new MalformedException("policies of version " + version);
     }
     in.inFormat(version);
-    int count = in.count(MIN_ENTRY_BYTES);
-    if (count > PolicyTable.MAX_ENTRIES) {
-      throw new MalformedException(count + " policies");
-    }
-    List<PolicyEntry> entries = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      entries.add(read(in));
+    var entries = in.all(MIN_ENTRY_BYTES, PolicyCodec::read);
+    if (entries.size() > PolicyTable.MAX_ENTRIES) {
+      throw new MalformedException(entries.size() + " policies");
     }
     in.end();
     var table = PolicyTable.of(entries);

@@ -90,12 +90,7 @@ public final class TopologyCodec {
 
   /** @throws MalformedException if {@link #encode(AcceptorState)} has not written these bytes */
   public static AcceptorState decodeVotes(byte[] bytes) {
-    return decoded(bytes, in -> {
-      long seat = in.i64();
-      long epoch = in.i64();
-      var promised = readBallot(in);
-      return new AcceptorState(seat, epoch, promised, readBallot(in), readValue(in));
-    });
+    return decoded(bytes, in -> new AcceptorState(in.i64(), in.i64(), readBallot(in), readBallot(in), readValue(in)));
   }
 
   private static <T> T decoded(byte[] bytes, Function<ByteReader, T> reading) {
@@ -194,10 +189,7 @@ public final class TopologyCodec {
   /** Each user as its rules, because two releases may have different commands. */
   private static ByteWriter write(ClusterUsers users, ByteWriter out) {
     out.varint(users.epoch()).varint(users.countsAs()).varint(users.table().users().size());
-    users.table().users().forEach((name, user) -> {
-      var rules = user.rules();
-      out.bytes(name).all(rules, (it, to) -> to.bytes(it));
-    });
+    users.table().users().forEach((name, user) -> out.bytes(name).all(user.rules(), (it, to) -> to.bytes(it)));
     return out;
   }
 
@@ -226,14 +218,7 @@ public final class TopologyCodec {
   private static Topology readAll(ByteReader in) {
     long epoch = in.varint();
     long cluster = in.i64();
-    int count = in.count(MIN_MEMBER_BYTES);
-    var members = new ArrayList<TopologyMember>(count);
-    for (int i = 0; i < count; i++) {
-      var place = new RingMember(new NodeId(in.i64()), in.intVarint(), in.u8(), in.text(), in.text());
-      members.add(new TopologyMember(place, in.oneOf(STANDINGS), in.bool()
-          ? Optional.of(new TopologyMember.Before(in.oneOf(STANDINGS), in.intVarint(), in.u8()))
-          : Optional.empty()));
-    }
+    var members = in.all(MIN_MEMBER_BYTES, TopologyCodec::readMember);
     long maxBytesPerSecond = in.varint();
     int total = in.u8();
     var centers = in.all(MIN_CENTER_BYTES, each -> new Copies.OfCenter(each.text(), each.u8(), each.bool()));
@@ -245,6 +230,12 @@ public final class TopologyCodec {
     readRuns(in, ByteReader::varint, (from, to, changed) -> Arrays.fill(since, from, to, changed));
     var council = in.all(SEAT_BYTES, each -> new Seat(new NodeId(each.i64()), each.i64()));
     return new Topology(epoch, cluster, members, terms, owners, moving, SlotEpochs.of(since), council, readUsers(in));
+  }
+
+  private static TopologyMember readMember(ByteReader in) {
+    var place = new RingMember(new NodeId(in.i64()), in.intVarint(), in.u8(), in.text(), in.text());
+    return new TopologyMember(place, in.oneOf(STANDINGS),
+        in.optional(from -> new TopologyMember.Before(from.oneOf(STANDINGS), from.intVarint(), from.u8())));
   }
 
   /**

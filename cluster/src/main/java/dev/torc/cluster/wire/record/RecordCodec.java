@@ -65,8 +65,7 @@ public final class RecordCodec {
 
   public static byte[] encode(StoredRecord record) {
     var out = new ByteWriter((int) Math.min(1 << 30, 40 + 24L * record.version().size() + record.valueBytes()));
-    write(record, out);
-    return out.toArray();
+    return write(record, out).toArray();
   }
 
   /** @throws MalformedException if the bytes are not exactly one record */
@@ -80,21 +79,21 @@ public final class RecordCodec {
   /** The form in which a store keeps an outline beside its record. */
   public static byte[] encodeOutline(StoredRecord record) {
     var out = new ByteWriter(64).inFormat(Format.CURRENT);
-    write(Outlines.of(record, Outlines.SMALL_BYTES), out);
-    return out.toArray();
+    return write(Outlines.of(record, Outlines.SMALL_BYTES), out).toArray();
   }
 
   public static StoredRecord readOutline(ByteReader in) {
     return read(in.inFormat(Format.CURRENT));
   }
 
-  public static void write(StoredRecord record, ByteWriter out) {
+  public static ByteWriter write(StoredRecord record, ByteWriter out) {
     if (record.elements().isEmpty()) {
       writeOne(record, out);
     } else {
       writeOne(record, out.u8(WITH_ELEMENTS));
       writeElements(record.elements(), out);
     }
+    return out;
   }
 
   private static void writeOne(StoredRecord record, ByteWriter out) {
@@ -154,11 +153,12 @@ public final class RecordCodec {
     }
   }
 
-  public static void writeVersion(VersionVector version, ByteWriter out) {
+  public static ByteWriter writeVersion(VersionVector version, ByteWriter out) {
     out.varint(version.size());
     for (int i = 0; i < version.size(); i++) {
       out.i64(version.actorAt(i)).i64(version.hlcAt(i));
     }
+    return out;
   }
 
   public static VersionVector readVersion(ByteReader in) {
@@ -244,7 +244,7 @@ public final class RecordCodec {
 
   public static void write(Past past, ByteWriter out) {
     writeVersion(past.version(), out);
-    out.all(past.siblings(), (dot, to) -> to.i64(dot.actor()).i64(dot.hlc()));
+    out.all(past.siblings(), CausalityCodec::writeDot);
   }
 
   public static Past readPast(ByteReader in) {
