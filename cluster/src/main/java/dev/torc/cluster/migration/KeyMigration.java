@@ -30,12 +30,10 @@ import java.util.function.ToIntFunction;
  * <li><b>Write</b> the value, with the write of the transaction, to the disks of a majority.
  * <li><b>Finish</b> the state at all replicas. Then the key answers again.
  * </ol>
+ *
+ * @param ended called once, with whether the key is finished at this node
  */
-final class KeyMigration {
-  private final Key key;
-  private final ToIntFunction<Key> replicasOf;
-  private final BiConsumer<Boolean, TaskContext> ended;
-
+record KeyMigration(Key key, ToIntFunction<Key> replicasOf, BiConsumer<Boolean, TaskContext> ended) {
   /** What one replica holds. */
   private record Copy(FormerState state, StoredRecord record) {
     boolean isOpen() { return state.isOpen(record); }
@@ -43,13 +41,6 @@ final class KeyMigration {
 
   /** The last state of a key, and whether a batch has written the key since. */
   private record Last(FormerState state, boolean isOutdated) {}
-
-  /** @param ended called once, with whether the key is finished at this node */
-  KeyMigration(Key key, ToIntFunction<Key> replicasOf, BiConsumer<Boolean, TaskContext> ended) {
-    this.key = key;
-    this.replicasOf = replicasOf;
-    this.ended = ended;
-  }
 
   /** The state of a former replica does not count: it may have a value that was deleted and reaped since. */
   void begin(TaskContext context) {

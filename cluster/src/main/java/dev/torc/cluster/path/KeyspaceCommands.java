@@ -34,21 +34,14 @@ import java.util.stream.Stream;
  * Commands about keys that they do not name. On the client port they answer for the whole cluster, because a client
  * with one address expects all keys there. On the port for cluster clients they answer for the slots that the slot map
  * announces at this node, because a cluster client asks each announced node and adds up.
+ *
+ * @param keysLimitBytes the greatest length of an answer to KEYS
  */
-public final class KeyspaceCommands {
+public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
   private static final int PAGE = 1000;
   private static final int MOST_PER_SCAN = 10_000;
   /** The objects of one name in a reply. */
   private static final long LISTED_KEY_BYTES = 64;
-
-  private final KeyRequests requests;
-  private final long keysLimitBytes;
-
-  /** @param keysLimitBytes the greatest length of an answer to KEYS */
-  public KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
-    this.requests = requests;
-    this.keysLimitBytes = keysLimitBytes;
-  }
 
   /** @param slots those for which the client's port answers */
   public void run(KeyspaceCommand command, List<SlotRange> slots, ConnectionTerms by, Consumer<RespValue> reply) {

@@ -33,19 +33,13 @@ import java.util.function.Consumer;
  * its source, the command begins again and claims the source.
  * </ul>
  */
-final class LargeCommands {
+record LargeCommands(KeyRequests requests) {
   record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.Place place) {}
 
   private static final int START = 2;
   private static final int STOP = 3;
   /** Only writes without a majority can spoil a copy that has claimed its source. */
   private static final int MAX_COPIES = 4;
-
-  private final KeyRequests requests;
-
-  LargeCommands(KeyRequests requests) {
-    this.requests = requests;
-  }
 
   /**
    * The parts of a command have no common id. So replicas first keep the answer that it is too large. Each later

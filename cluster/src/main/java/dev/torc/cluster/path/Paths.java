@@ -25,11 +25,9 @@ import java.util.List;
  * Chooses the path of each command, once. The choice follows from the command's row in the table, and from the levels
  * and policies of its keys.
  */
-public final class Paths {
+public record Paths(KeyRequests requests) {
   /** A plain command with more keys is sent in parts, so it joins no ordered request. */
   private static final int MOST_JOINING_KEYS = 128;
-
-  private final KeyRequests requests;
 
   /** What the levels of all keys of a command demand together. */
   private final class Demands {
@@ -51,11 +49,6 @@ public final class Paths {
       prefersMerging &= (!isMajority || requirement.mode() == Mode.MERGE)
           && !Level.STRONG.equals(read.level());
     }
-  }
-
-  public Paths(KeyRequests requests) {
-    this.requests = requests;
-
   }
 
   /** The row is null for an unknown command. */

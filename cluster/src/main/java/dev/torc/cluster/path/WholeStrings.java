@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * An ordered read finds all segments in one state, and needs a majority. A read of pages needs only the level of the
  * request. The checksum then shows whether the pages are of one state.
  */
-final class WholeStrings {
+record WholeStrings(KeyRequests requests) {
   private static final int PAGE = 4_096;
   private static final Outcome TORN = new Outcome.Refused(Outcome.Reason.CONTENTION,
       "the replicas that have answered have no complete state of the string");
@@ -36,12 +36,6 @@ final class WholeStrings {
   private enum Attempt {
     ORDERED,
     PAGES
-  }
-
-  private final KeyRequests requests;
-
-  WholeStrings(KeyRequests requests) {
-    this.requests = requests;
   }
 
   /** @param withSiblings whether the client gets all siblings, and not only the latest */

@@ -13,19 +13,12 @@ import java.util.function.Function;
 /**
  * The ranks of a collection while requests run: those that a store gives for the copy, shifted by the
  * {@link WrittenOrders}. An answer that must be fetched is guessed, so that one run finds all that it needs.
+ *
+ * @param parts reads a part of the copy; empty if it must be fetched
  */
-final class ElementRanks {
+record ElementRanks(KeyState state, Function<Selected, Optional<StoreAnswer.Seen>> parts) {
   /** The ranks of so many levels of written orders are fetched together. */
   private static final int FETCHED_LEVELS = 6;
-
-  private final KeyState state;
-  private final Function<Selected, Optional<StoreAnswer.Seen>> parts;
-
-  /** @param parts reads a part of the copy; empty if it must be fetched */
-  ElementRanks(KeyState state, Function<Selected, Optional<StoreAnswer.Seen>> parts) {
-    this.state = state;
-    this.parts = parts;
-  }
 
   /** The number of elements from one order to before a later one. An absent order is an end of the collection. */
   long between(Optional<Bytes> from, Optional<Bytes> to) {

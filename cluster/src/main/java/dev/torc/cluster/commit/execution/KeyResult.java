@@ -6,8 +6,12 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 
-/** What some requests have done to one key. */
-public final class KeyResult {
+/**
+ * What some requests have done to one key.
+ *
+ * @param writes the new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read
+ */
+public record KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, Elements elements) {
 
   /** What has become of the elements of the copy that were not written. */
   enum Elements {
@@ -15,18 +19,6 @@ public final class KeyResult {
     DELETED,
     /** Staged ones replace them, or some are trimmed. */
     UNKNOWN
-  }
-
-  private final KeyCopy copy;
-  private final StoredRecord writes;
-  private final Summary summary;
-  private final Elements elements;
-
-  KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, Elements elements) {
-    this.copy = copy;
-    this.writes = writes;
-    this.summary = summary;
-    this.elements = elements;
   }
 
   public Key key() {
@@ -44,11 +36,6 @@ public final class KeyResult {
       return 0;
     }
     return writes.isEmpty() ? copy.fingerprint : summary.fingerprint(copy.key, writes);
-  }
-
-  /** The new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read. */
-  public StoredRecord writes() {
-    return writes;
   }
 
   public VersionVector version() {

@@ -15,19 +15,13 @@ import java.util.List;
 import java.util.Optional;
 
 /** Which batches a disk takes. One that is nearly full takes those that free more than they store. */
-final class DiskRoom {
+record DiskRoom(LedgerStore store) {
 
   /** What a record takes apart from its name and its value. */
   private static final int RECORD_BYTES = 32;
 
   /** So many elements show the size of those that a deletion of the whole key removes. */
   private static final int SAMPLE = 16;
-
-  private final LedgerStore store;
-
-  DiskRoom(LedgerStore store) {
-    this.store = store;
-  }
 
   Optional<StoreAnswer> refusal(List<KeyPart> parts) {
     return store.refusal(true).flatMap(why -> frees(parts) ? store.refusal(false) : Optional.of(why))

@@ -33,15 +33,9 @@ import java.util.function.Consumer;
  * <li>A plain <b>deletion or increment</b> depends on what the key holds, so a read may come first.
  * </ul>
  */
-final class Prerequisites {
+record Prerequisites(KeyRequests requests) {
   private static final Outcome ONLY_HINTED = new Outcome.Refused(Outcome.Reason.BUSY,
       "a write of this connection may be at fallbacks only, and no memory was left for its key (client.input-limit)");
-
-  private final KeyRequests requests;
-
-  Prerequisites(KeyRequests requests) {
-    this.requests = requests;
-  }
 
   /** Whether {@link #ask} may do more than send the request. */
   boolean concern(Request request, ConnectionTerms by) {
