@@ -155,11 +155,16 @@ public record Key(Bytes bytes, int slot, long position, int database) implements
 
   /** The upper 48 bits of FNV-1a over the bytes, after the finalizer of MurmurHash3. */
   private static long position(Bytes bytes) {
+    return hash(bytes) >>> 64 - POSITION_BITS;
+  }
+
+  /** FNV-1a with a final mix. */
+  public static long hash(Bytes bytes) {
     long hash = 0xcbf29ce484222325L;
     for (byte b : bytes.array()) {
       hash = (hash ^ b & 0xff) * 0x100000001b3L;
     }
-    return Murmur3.mix(hash) >>> 64 - POSITION_BITS;
+    return Murmur3.mix(hash);
   }
 
   /** Its length with the number of its database above the first 31 bits, then its bytes. */

@@ -577,11 +577,7 @@ public final class Gossiper {
       changed |= table.admit(latest.members().stream().map(TopologyMember::id).toList());
       followMembers();
     }
-    settle(event);
-    if (formed() && !refused) {
-      beat(targets.live(config.fanout(), Optional.empty()), event);
-    }
-    return withoutMessagesIfSilent(event.effects);
+    return settleAndBeat(event);
   }
 
   /**
@@ -611,6 +607,10 @@ public final class Gossiper {
     var event = event(now);
     publish(self);
     changed = true;
+    return settleAndBeat(event);
+  }
+
+  private List<GossipEffect> settleAndBeat(CurrentEvent event) {
     settle(event);
     if (formed() && !refused) {
       beat(targets.live(config.fanout(), Optional.empty()), event);

@@ -6,7 +6,6 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.IdTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -164,13 +163,7 @@ final class MemberTable {
 
   /** All members without this node and those that left. */
   List<Member> peers() {
-    var peers = new ArrayList<Member>(members.size());
-    for (Member member : members.values()) {
-      if (!member.id().equals(selfId) && member.state() != MemberState.LEFT) {
-        peers.add(member);
-      }
-    }
-    return peers;
+    return members.values().stream().filter(it -> !it.id().equals(selfId) && it.state() != MemberState.LEFT).toList();
   }
 
   /** The members that have positions in the ring. */

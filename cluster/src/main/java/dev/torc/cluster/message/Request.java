@@ -32,6 +32,10 @@ public sealed interface Request {
       return new Read(key, terms, other, selected);
     }
 
+    public Read with(Terms other) {
+      return new Read(key, other, bound, selected);
+    }
+
     /** The same for a reader that needs no value. */
     public Read withoutValues() {
       int records = switch (selected) {
@@ -291,11 +295,7 @@ public sealed interface Request {
     }
 
     public long valueBytes() {
-      long bytes = content.value().size();
-      for (var element : elements) {
-        bytes += element.id().size() + element.content().value().size();
-      }
-      return bytes;
+      return content.value().size() + ElementWrite.bytes(elements);
     }
   }
 

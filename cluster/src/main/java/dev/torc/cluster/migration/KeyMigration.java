@@ -157,14 +157,7 @@ record KeyMigration(Key key, ToIntFunction<Key> replicasOf, BiConsumer<Boolean, 
     if (live.isEmpty()) {
       then.accept(answers, context);
     }
-    for (var node : live) {
-      context.ask(node, step, Migration.TIMEOUT_MILLIS, (answer, later) -> {
-        answers.put(node, answer);
-        if (answers.size() == live.size()) {
-          then.accept(answers, later);
-        }
-      });
-    }
+    context.askEach(live, node -> step, Migration.TIMEOUT_MILLIS, answers::put, later -> then.accept(answers, later));
   }
 
   private PreferenceList replicas(Key of, TaskContext context) {

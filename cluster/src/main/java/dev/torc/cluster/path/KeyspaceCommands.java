@@ -78,6 +78,17 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
             : OutcomeReplies.error(outcome)));
   }
 
+  /** An error goes to {@code reply}. */
+  private void list(Request scan, ConnectionTerms by, Consumer<RespValue> reply, Consumer<Outcome.Listed> then) {
+    requests.ask(scan, by, outcome -> {
+      if (outcome instanceof Outcome.Listed listed) {
+        then.accept(listed);
+      } else {
+        reply.accept(OutcomeReplies.error(outcome));
+      }
+    });
+  }
+
   /** @param found the keys of the earlier pages */
   private void keysInSlot(KeyspaceCommand.KeysInSlot command, ScanPoint from, List<RespValue> found, ConnectionTerms by,
       Consumer<RespValue> reply) {
@@ -87,11 +98,7 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
       return;
     }
     int limit = (int) Math.min(wanted, MOST_PER_SCAN);
-    requests.ask(new Request.ScanHere(by.database(), only(command.slot()), from, limit), by, outcome -> {
-      if (!(outcome instanceof Outcome.Listed listed)) {
-        reply.accept(OutcomeReplies.error(outcome));
-        return;
-      }
+    list(new Request.ScanHere(by.database(), only(command.slot()), from, limit), by, reply, listed -> {
       var names = listed.keys().stream().limit(wanted).map(Key::bytes).toList();
       by.memory().charge(names.stream().mapToLong(name -> LISTED_KEY_BYTES + name.size()).sum());
       names.forEach(name -> found.add(RespValue.bulk(name)));
@@ -115,14 +122,10 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
     }
 
     void next() {
-      requests.ask(scan, by, this::onPage);
+      list(scan, by, reply, this::onPage);
     }
 
-    private void onPage(Outcome outcome) {
-      if (!(outcome instanceof Outcome.Listed listed)) {
-        reply.accept(OutcomeReplies.error(outcome));
-        return;
-      }
+    private void onPage(Outcome.Listed listed) {
       var matcher = new GlobMatcher();
       var page = new RespBuffer();
       for (var key : matcher.filter(scan.pattern(), listed.keys(), Key::bytes)) {
@@ -161,10 +164,8 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
   }
 
   private void firstKey(Request.Scan scan, ConnectionTerms by, Consumer<RespValue> reply) {
-    requests.ask(scan, by, outcome -> {
-      if (!(outcome instanceof Outcome.Listed listed)) {
-        reply.accept(OutcomeReplies.error(outcome));
-      } else if (!listed.keys().isEmpty() || listed.next().isEnd()) {
+    list(scan, by, reply, listed -> {
+      if (!listed.keys().isEmpty() || listed.next().isEnd()) {
         reply.accept(listed.keys().stream().findFirst().map(key -> RespValue.bulk(key.bytes())).orElse(RespValue.NIL));
       } else {
         firstKey(scan.from(listed.next()), by, reply);
@@ -179,11 +180,7 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
   }
 
   private void scan(Request.Scan page, Optional<String> type, ConnectionTerms by, Consumer<RespValue> reply) {
-    requests.ask(page, by, outcome -> {
-      if (!(outcome instanceof Outcome.Listed listed)) {
-        reply.accept(OutcomeReplies.error(outcome));
-        return;
-      }
+    list(page, by, reply, listed -> {
       var matcher = new GlobMatcher();
       var keys = matcher.filter(page.pattern(), listed.keys(), Key::bytes);
       Consumer<Stream<Key>> then = found -> reply.accept(
@@ -202,11 +199,7 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
   /** Each item is a database, a key, and a field or nil. The name of a field is data, so it needs the right to read. */
   private void siblings(KeyspaceCommand.SiblingScan scan, ConnectionTerms by, Consumer<RespValue> reply) {
     var all = by.withDatabase(StoreStep.SIBLINGS);
-    requests.ask(page(SlotRange.ALL, scan.cursor(), scan.count(), scan.pattern(), all), by, outcome -> {
-      if (!(outcome instanceof Outcome.Listed listed)) {
-        reply.accept(OutcomeReplies.error(outcome));
-        return;
-      }
+    list(page(SlotRange.ALL, scan.cursor(), scan.count(), scan.pattern(), all), by, reply, listed -> {
       var matcher = new GlobMatcher();
       var items = new ArrayList<RespValue>();
       for (var key : matcher.filter(scan.pattern(), listed.keys(), it -> owner(it).bytes())) {

@@ -205,16 +205,8 @@ public final class CatchUp implements BackgroundTask {
    */
   private boolean isGaining(int slot, List<Integer> factors, TaskContext context) {
     return slots.wholeness(slot).isWhole() || context.ring().epoch() > Topology.FIRST_EPOCH
-        && isHeld(slot, context.ring(), context.self(), factors) && !isOwned(slot, factors, context);
-  }
-
-  private static boolean isOwned(int slot, List<Integer> factors, TaskContext context) {
-    for (int n : factors) {
-      if (context.ring().preferenceList(slot, n).isOwner(context.self())) {
-        return true;
-      }
-    }
-    return false;
+        && isHeld(slot, context.ring(), context.self(), factors)
+        && !context.ring().isOwner(context.self(), slot, factors);
   }
 
   private boolean mayBegin(int slot, List<Integer> factors, TaskContext context) {
@@ -277,7 +269,7 @@ public final class CatchUp implements BackgroundTask {
     records += catchUp.records();
     if (isWhole && catchUp.hasLostSynced() && replicas.get().contains(1)) {
       soleSlots += (int) IntStream.rangeClosed(catchUp.range().from(), catchUp.range().to())
-          .filter(slot -> isOwned(slot, List.of(1), context)).count();
+          .filter(slot -> context.ring().isOwner(context.self(), slot, List.of(1))).count();
     }
     if (open.remove(catchUp) && !isWhole) {
       notBeforeMillis = context.now().steadyMillis() + AFTER_FAILURE_MILLIS;
@@ -294,7 +286,7 @@ public final class CatchUp implements BackgroundTask {
     var factors = replicas.get();
     for (int from = 0, end; from < Slot.COUNT; from = end) {
       end = context.ring().endOfRun(from);
-      boolean isOwned = isOwned(from, factors, context);
+      boolean isOwned = context.ring().isOwner(context.self(), from, factors);
       held += isOwned ? end - from : 0;
       for (int slot = from; slot < end && isOwned; slot++) {
         pending += slots.wholeness(slot).isWhole() ? 0 : 1;

@@ -40,24 +40,13 @@ final class Claiming {
         }
       });
     }
-    catchUp.then(later -> {
-      if (catchUp.areEnough(witnesses::contains, source -> false, later)) {
-        store(later, then);
-      } else {
-        catchUp.fail(later);
-      }
-    });
+    catchUp.thenIf(later -> catchUp.areEnough(witnesses::contains, source -> false, later),
+        later -> store(later, then));
   }
 
   private void store(TaskContext context, Consumer<TaskContext> then) {
     catchUp.ask(context.self(), new DiskStep.Claim(slots, learned), context,
         answer -> isStored = answer instanceof StoreAnswer.Witnessed);
-    catchUp.then(later -> {
-      if (isStored) {
-        then.accept(later);
-      } else {
-        catchUp.fail(later);
-      }
-    });
+    catchUp.thenIf(later -> isStored, then);
   }
 }

@@ -221,8 +221,7 @@ public final class LossWatch implements BackgroundTask {
     for (var range : some.ranges()) {
       for (int from = range.from(), end; from <= range.to(); from = end) {
         end = Math.min(range.to() + 1, ring.endOfRun(from));
-        int slot = from;
-        if (factors.stream().anyMatch(n -> ring.preferenceList(slot, n).isOwner(node))) {
+        if (ring.isOwner(node, from, factors)) {
           owned.add(new SlotRange(from, end - 1));
         }
       }

@@ -244,6 +244,17 @@ final class RangeCatchUp {
     next = after;
   }
 
+  /** As {@link #then}, but the attempt fails unless the condition holds by then. */
+  void thenIf(Predicate<TaskContext> condition, Consumer<TaskContext> after) {
+    then(later -> {
+      if (condition.test(later)) {
+        after.accept(later);
+      } else {
+        fail(later);
+      }
+    });
+  }
+
   void fail(TaskContext context) {
     ended.on(this, false, context);
   }
@@ -268,13 +279,7 @@ final class RangeCatchUp {
     }
     var isAdopted = new boolean[1];
     ask(context.self(), fencing.adoption(range), context, answer -> isAdopted[0] = isConfirmed(answer));
-    then(later -> {
-      if (isAdopted[0]) {
-        mark(later);
-      } else {
-        fail(later);
-      }
-    });
+    thenIf(later -> isAdopted[0], this::mark);
   }
 
   private void mark(TaskContext context) {

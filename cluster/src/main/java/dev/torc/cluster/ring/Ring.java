@@ -200,6 +200,16 @@ public final class Ring {
     return topology.isEmpty() ? count == replicas : topology.get().hasReplicas(slot, count);
   }
 
+  /** Whether the node owns the slot for any of these N. */
+  public boolean isOwner(NodeId node, int slot, List<Integer> counts) {
+    for (int count : counts) {
+      if (preferenceList(slot, count).isOwner(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The nodes of each slot for a topology that begins with this ring, or aims at it. */
   public SlotTable holders() {
     var latest = new Holders[1];

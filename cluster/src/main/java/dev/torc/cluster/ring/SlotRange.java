@@ -32,6 +32,12 @@ public record SlotRange(int from, int to) {
     return common;
   }
 
+  /** Adds this range behind the others. It extends the last one if no slot lies between them. */
+  public void appendTo(List<SlotRange> ranges) {
+    boolean joins = !ranges.isEmpty() && ranges.getLast().to == from - 1;
+    ranges.add(joins ? new SlotRange(ranges.removeLast().from, to) : this);
+  }
+
   public int size() {
     return to - from + 1;
   }

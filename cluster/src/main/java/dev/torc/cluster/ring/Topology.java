@@ -120,12 +120,7 @@ public record Topology(long epoch, long cluster, List<TopologyMember> members, T
   }
 
   public boolean hasSeat(NodeId node) {
-    for (var seat : council) {
-      if (seat.node().equals(node)) {
-        return true;
-      }
-    }
-    return false;
+    return council.stream().anyMatch(seat -> seat.node().equals(node));
   }
 
   /** The next epoch with other members. No slot moves with it. */

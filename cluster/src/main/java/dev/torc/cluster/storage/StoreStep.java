@@ -491,11 +491,7 @@ public sealed interface StoreStep
 
     @Override
     public long valueBytes() {
-      long bytes = content.value().size();
-      for (var write : writes) {
-        bytes += write.id().size() + write.content().value().size();
-      }
-      return bytes;
+      return content.value().size() + ElementWrite.bytes(writes);
     }
 
     /** A write can only delete counts that its replica holds. One that is made again contains those of a quorum. */

@@ -40,7 +40,7 @@ public sealed interface TreeAnswer extends StoreAnswer {
     }
 
     ScanPoint point() {
-      return new ScanPoint(key.slot(), key.position());
+      return ScanPoint.of(key);
     }
   }
 

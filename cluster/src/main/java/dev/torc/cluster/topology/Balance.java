@@ -39,7 +39,7 @@ public record Balance(List<Part> parts, int slotsLeft) {
     var coming = new TreeMap<NodeId, Integer>();
     int left = 0;
     for (int slot = 0, next; slot < Slot.COUNT; slot = next) {
-      next = endOfRun(slot, topology.owners(), target);
+      next = target.endOfRun(slot, topology.owners().endOfRun(slot, Slot.COUNT));
       int slots = next - slot;
       var owners = topology.owners().of(slot);
       var wanted = target.of(slot);
@@ -58,15 +58,6 @@ public record Balance(List<Part> parts, int slotsLeft) {
     topology.members().forEach(member -> parts.add(
         new Part(member, held.getOrDefault(member.id(), 0), coming.getOrDefault(member.id(), 0))));
     return new Balance(parts, left);
-  }
-
-  /** The first slot behind this one whose nodes are listed separately in one of the tables. */
-  private static int endOfRun(int slot, SlotTable owners, SlotTable target) {
-    int next = slot + 1;
-    while (next < Slot.COUNT && owners.of(next) == owners.of(slot) && target.of(next) == target.of(slot)) {
-      next++;
-    }
-    return next;
   }
 
   public Optional<Part> of(NodeId node) {

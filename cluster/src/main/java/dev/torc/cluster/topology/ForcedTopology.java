@@ -11,6 +11,7 @@ import dev.torc.cluster.ring.TopologyMember.Standing;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -90,10 +91,7 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
         moving.put(slot, Holders.NONE);
       }
     }
-    var changed = new TreeSet<Integer>();
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      changed.add(slot);
-    }
+    var changed = new TreeSet<>(IntStream.range(0, Slot.COUNT).boxed().toList());
     var jumped = next.without(members, present.epoch() + AHEAD);
     return new ForcedTopology(jumped.withSlots(owners, moving, changed).withCouncil(List.of(seat)), inDoubt);
   }

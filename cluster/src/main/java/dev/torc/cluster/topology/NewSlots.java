@@ -80,16 +80,13 @@ public final class NewSlots implements BackgroundTask {
         if (room-- == 0) {
           return;
         }
-        var gain = new SlotStep.Gain(cursor, !isOwner(cursor, counts.get(), context), next.getValue());
+        boolean isNew = !context.ring().isOwner(context.self(), cursor, counts.get());
+        var gain = new SlotStep.Gain(cursor, isNew, next.getValue());
         unanswered++;
         context.ask(context.self(), gain, TIMEOUT_MILLIS, (answer, later) -> unanswered--);
       }
     }
     cursor = 0;
     nextLookMillis = now + LOOK_MILLIS;
-  }
-
-  private static boolean isOwner(int slot, List<Integer> factors, TaskContext context) {
-    return factors.stream().anyMatch(count -> context.ring().preferenceList(slot, count).isOwner(context.self()));
   }
 }

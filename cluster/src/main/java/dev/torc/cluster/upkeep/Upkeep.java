@@ -126,12 +126,7 @@ public final class Upkeep {
   public List<Effect> onPeerDown(NodeId peer, Moment now) {
     var event = new Event(now);
     if (live.remove(peer)) {
-      var open = new ArrayList<Long>();
-      openRequests.forEach((id, request) -> {
-        if (request.to.equals(peer)) {
-          open.add(id);
-        }
-      });
+      var open = openRequests.keySet().stream().filter(id -> openRequests.get(id).to.equals(peer)).toList();
       open.forEach(id -> answered(id, lost("the connection broke"), event));
       tasks.forEach(task -> task.onPeerDown(peer, event));
     }

@@ -24,4 +24,13 @@ public record ElementWrite(Bytes id, Content content) {
     }
     return List.copyOf(writes);
   }
+
+  /** The bytes of the ids and values. */
+  public static long bytes(List<ElementWrite> writes) {
+    long bytes = 0;
+    for (var write : writes) {
+      bytes += write.id.size() + write.content.value().size();
+    }
+    return bytes;
+  }
 }

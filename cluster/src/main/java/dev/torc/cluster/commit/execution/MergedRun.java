@@ -36,7 +36,6 @@ public final class MergedRun {
   /** A collection that is replaced more often while it is read is taken as it was found. */
   private static final int MOST_RESTARTS = 3;
   private static final int PART_ELEMENTS = 1_000;
-  private static final Survey NOTHING = new Survey(true, 0, 0, List.of(), Optional.empty(), List.of());
 
   /** What the command has done to one key. */
   public sealed interface Write {
@@ -125,7 +124,7 @@ public final class MergedRun {
       copy = new KeyCopy(look.key(), KeyCopy.Origin.MERGED, found.record(), Summary.NONE);
       copies.put(look.key(), copy);
     }
-    var survey = found.surveys().isEmpty() ? NOTHING : found.surveys().getFirst();
+    var survey = found.surveys().isEmpty() ? Survey.NONE : found.surveys().getFirst();
     var seen = new StoreAnswer.Seen(found.record(), Summary.NONE, found.lastPlace(), survey);
     copy.add(look, seen);
     heldBytes += KeyCopy.bytes(look.selected(), seen);

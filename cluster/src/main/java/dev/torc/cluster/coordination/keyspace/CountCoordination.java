@@ -54,24 +54,12 @@ public final class CountCoordination extends Coordination {
       }
       var reachable = order.nodes().subList(0, order.live());
       var best = reachable.stream().filter(node -> !catchingUp.contains(node)).findFirst().orElse(reachable.getFirst());
-      shares.computeIfAbsent(best, node -> new ArrayList<>()).add(range);
+      range.appendTo(shares.computeIfAbsent(best, node -> new ArrayList<>()));
     }
     if (shares.isEmpty()) {
       conclude(context);
     }
-    shares.forEach((node, share) -> context.ask(this, node, new StoreStep.Count(database, joined(share))));
-  }
-
-  private static List<SlotRange> joined(List<SlotRange> ranges) {
-    var joined = new ArrayList<SlotRange>();
-    for (var next : ranges) {
-      if (!joined.isEmpty() && joined.getLast().to() == next.from() - 1) {
-        joined.set(joined.size() - 1, new SlotRange(joined.getLast().from(), next.to()));
-      } else {
-        joined.add(next);
-      }
-    }
-    return joined;
+    shares.forEach((node, share) -> context.ask(this, node, new StoreStep.Count(database, share)));
   }
 
   @Override

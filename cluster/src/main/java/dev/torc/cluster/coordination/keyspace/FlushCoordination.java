@@ -9,7 +9,6 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.requirement.Requirement;
-import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
@@ -92,7 +91,7 @@ public final class FlushCoordination extends CompositeCoordination {
 
   /** A local level needs its own replicas and a majority. A majority of each data centre is both, if it is live. */
   private static Level withMajority(Level asked, Key key, EventContext context) {
-    var replicas = replicas(key, context);
+    var replicas = context.place(key).nodes();
     if (asked.isLocal()) {
       var order = ReplicaOrder.of(replicas, context);
       if (Quorum.of(Level.EACH_QUORUM, order.nodes(), replicas, context.ring()).isWithin(order.live())) {
@@ -100,10 +99,6 @@ public final class FlushCoordination extends CompositeCoordination {
       }
     }
     return Requirement.atLeastMajority(asked, replicas.owners());
-  }
-
-  private static PreferenceList replicas(Key key, EventContext context) {
-    return context.ring().preferenceList(key.slot(), context.requirements().replicas(key));
   }
 
   private void onDeleted(EventContext context) {

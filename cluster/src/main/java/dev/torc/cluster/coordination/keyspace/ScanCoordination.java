@@ -217,8 +217,7 @@ public final class ScanCoordination extends Coordination {
 
   private static void extend(List<SlotRange> ranges, int first, int last) {
     if (first <= last) {
-      boolean joins = !ranges.isEmpty() && ranges.getLast().to() == first - 1;
-      ranges.add(new SlotRange(joins ? ranges.removeLast().from() : first, last));
+      new SlotRange(first, last).appendTo(ranges);
     }
   }
 

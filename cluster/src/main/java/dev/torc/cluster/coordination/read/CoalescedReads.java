@@ -112,8 +112,7 @@ public final class CoalescedReads {
     }
 
     private Request.Read timed(Request.Read read, EventContext context) {
-      return new Request.Read(read.key(), read.terms().within(restMillis(read.key(), context)), read.bound(),
-          read.selected());
+      return read.with(read.terms().within(restMillis(read.key(), context)));
     }
 
     @Override

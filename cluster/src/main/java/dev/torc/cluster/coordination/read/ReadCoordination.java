@@ -349,8 +349,7 @@ public final class ReadCoordination extends ReplicaCoordination {
       // The replicas of one data centre are too few to prove that the session's write was deleted and reaped.
       var terms = sameRead(context).terms().at(Level.EACH_QUORUM);
       context.end(this);
-      context.open(new ReadCoordination(new Request.Read(read.key(), terms, read.bound(), read.selected()),
-          owners(read, context), target(), context));
+      context.open(new ReadCoordination(read.with(terms), owners(read, context), target(), context));
     } else {
       askAll(context);
     }
@@ -421,8 +420,7 @@ public final class ReadCoordination extends ReplicaCoordination {
 
   /** The same request, within the time that is left. */
   private Request.Read sameRead(EventContext context) {
-    return new Request.Read(read.key(), read.terms().within(restMillis(read.key(), context)), read.bound(),
-        read.selected());
+    return read.with(read.terms().within(restMillis(read.key(), context)));
   }
 
   private static PreferenceList owners(Request.Read read, EventContext context) {

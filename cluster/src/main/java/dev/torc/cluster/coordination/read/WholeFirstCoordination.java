@@ -39,8 +39,7 @@ final class WholeFirstCoordination extends CompositeCoordination {
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     context.end(this);
-    var rest = new Request.Read(read.key(), read.terms().within(restMillis(read.key(), context)), read.bound(),
-        read.selected());
+    var rest = read.with(read.terms().within(restMillis(read.key(), context)));
     context.open(ReadCoordination.afterWhole(rest, target(), context));
   }
 

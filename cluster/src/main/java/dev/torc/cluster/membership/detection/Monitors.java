@@ -2,7 +2,6 @@ package dev.torc.cluster.membership.detection;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SplitMix64;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -43,13 +42,7 @@ public final class Monitors {
 
   /** The members that this node monitors. */
   List<NodeId> watched() {
-    var watched = new ArrayList<NodeId>();
-    for (NodeId member : members) {
-      if (!member.equals(self) && isAmongHighest(member)) {
-        watched.add(member);
-      }
-    }
-    return watched;
+    return members.stream().filter(member -> !member.equals(self) && isAmongHighest(member)).toList();
   }
 
   private boolean isAmongHighest(NodeId member) {

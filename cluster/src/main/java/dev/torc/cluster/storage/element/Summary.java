@@ -1,7 +1,6 @@
 package dev.torc.cluster.storage.element;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Murmur3;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
@@ -43,8 +42,8 @@ public record Summary(long count, long checksum, long nextExpiryMillis) {
     for (int i = 0; i < siblings.size(); i++) {
       var sibling = siblings.get(i);
       if (sibling.isSeen(deleted, 0)) {
-        hash = RecordHash.with(RecordHash.with(hash == 0 ? hash(id) : hash, sibling.dot().actor()),
-            sibling.dot().hlc());
+        long before = hash == 0 ? Key.hash(id) : hash;
+        hash = RecordHash.with(RecordHash.with(before, sibling.dot().actor()), sibling.dot().hlc());
         hash = hash == 0 ? 1 : hash;
       }
     }
@@ -76,14 +75,5 @@ public record Summary(long count, long checksum, long nextExpiryMillis) {
   public long fingerprint(Key key, StoredRecord root) {
     long hash = RecordHash.of(key, root.withElements(List.of()));
     return count == 0 ? hash : RecordHash.with(RecordHash.with(hash, count), checksum);
-  }
-
-  /** FNV-1a. */
-  private static long hash(Bytes id) {
-    long hash = 0xcbf29ce484222325L;
-    for (byte b : id.array()) {
-      hash = (hash ^ b & 0xff) * 0x100000001b3L;
-    }
-    return Murmur3.mix(hash);
   }
 }
