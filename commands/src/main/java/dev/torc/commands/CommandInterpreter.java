@@ -98,11 +98,7 @@ public record CommandInterpreter(CommandLimits limits) {
       case KeyspaceCommand keyspace -> new KeyListings(run).execute(keyspace);
       case Command.Refused refused -> refused.reply();
       case Command.Answered answered -> answered.reply();
-      default -> throw notOnKeys(command);
+      default -> throw new IllegalArgumentException(command + " needs more than keys");
     };
-  }
-
-  private static IllegalArgumentException notOnKeys(Command command) {
-    return new IllegalArgumentException(command + " needs more than keys");
   }
 }

@@ -43,14 +43,7 @@ public final class AntiEntropy implements BackgroundTask {
   private SharedSlots shared;
 
   /** A round that is not complete yet. */
-  private static final class Round {
-    private final List<Integer> counts;
-    private final List<TreeExchange> exchanges = new ArrayList<>();
-
-    private Round(List<Integer> counts) {
-      this.counts = counts;
-    }
-  }
+  private record Round(List<Integer> counts, List<TreeExchange> exchanges) {}
 
   /**
    * @param isTakingIn whether this replica is fetching all records that it lacks, or merging a large batch. A
@@ -107,7 +100,7 @@ public final class AntiEntropy implements BackgroundTask {
       dueAt.put(peer, context.now().steadyMillis() + config.intervalMillis());
       return;
     }
-    var round = new Round(counts);
+    var round = new Round(counts, new ArrayList<>());
     urgent.remove(peer);
     rounds.put(peer, round);
     next(peer, round, context);

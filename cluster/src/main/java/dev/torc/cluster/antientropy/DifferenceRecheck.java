@@ -9,20 +9,16 @@ import dev.torc.cluster.version.StoredRecord;
  * both change. If the records still differ and at least one of them has not changed, the difference would stay.
  */
 final class DifferenceRecheck {
-  private final Key key;
-  private final long mineBefore;
-  private final long theirsBefore;
+  private final LeafLook.Differing first;
   private StoredRecord mine;
   private StoredRecord theirs;
 
   DifferenceRecheck(LeafLook.Differing first) {
-    this.key = first.key();
-    this.mineBefore = first.mine();
-    this.theirsBefore = first.theirs();
+    this.first = first;
   }
 
   Key key() {
-    return key;
+    return first.key();
   }
 
   void onHeld(boolean isMine, StoredRecord record) {
@@ -44,14 +40,14 @@ final class DifferenceRecheck {
   }
 
   boolean isDivergent() {
-    long here = RecordHash.of(key, mine);
-    long there = RecordHash.of(key, theirs);
-    return here != there && (here == mineBefore || there == theirsBefore);
+    long here = RecordHash.of(key(), mine);
+    long there = RecordHash.of(key(), theirs);
+    return here != there && (here == first.mine() || there == first.theirs());
   }
 
   /** Whether the record of one node lacks something that the other has. */
   boolean lacks(boolean isMine) {
     var own = isMine ? mine : theirs;
-    return RecordHash.of(key, own.merge(isMine ? theirs : mine)) != RecordHash.of(key, own);
+    return RecordHash.of(key(), own.merge(isMine ? theirs : mine)) != RecordHash.of(key(), own);
   }
 }

@@ -3,7 +3,6 @@ package dev.torc.cluster.antientropy;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
@@ -11,7 +10,6 @@ import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.RecordHash;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
  * Finds the differing keys at the beginning of a part of a leaf. This node lists one page of its keys. If they are few,
@@ -26,28 +24,14 @@ final class LeafLook {
   /** @param mine {@link RecordHash#NONE} if the key is not held */
   record Differing(Key key, long mine, long theirs) {}
 
-  /** What a look needs of its exchange. */
-  interface Exchange {
-    void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then);
-
-    void count(long bytes);
-
-    void onFailure(StoreAnswer answer);
-
-    void onDiffering(Differing key, TaskContext context);
-
-    /** This part needs a look of its own. */
-    void onLeft(TreeStep.Digests part);
-  }
-
   private final TreeStep.Digests part;
   private final NodeId peer;
   private final int mostListed;
-  private final Exchange exchange;
+  private final TreeExchange exchange;
   private List<TreeAnswer.Digest> mine = List.of();
 
   /** @param mostListed a page with more keys is compared by its sum first */
-  LeafLook(TreeStep.Digests part, NodeId peer, int mostListed, Exchange exchange) {
+  LeafLook(TreeStep.Digests part, NodeId peer, int mostListed, TreeExchange exchange) {
     this.part = part;
     this.peer = peer;
     this.mostListed = mostListed;

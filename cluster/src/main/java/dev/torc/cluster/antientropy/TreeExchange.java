@@ -34,7 +34,7 @@ import java.util.function.BiConsumer;
  * memory even if all keys differ. The second look reads outlines, and large records then travel in pieces. New requests
  * start only in {@link #onTick}.
  */
-final class TreeExchange implements LeafLook.Exchange {
+final class TreeExchange {
   static final long SECOND_LOOK_MILLIS = 1_000;
   private static final int SHOWN = 32;
   private static final int MAX_IN_FLIGHT = 64;
@@ -167,14 +167,13 @@ final class TreeExchange implements LeafLook.Exchange {
     return trees.hash(scope.replicas(), node, among);
   }
 
-  @Override
-  public void onDiffering(LeafLook.Differing key, TaskContext context) {
+  void onDiffering(LeafLook.Differing key, TaskContext context) {
     nameBytes += key.key().bytes().size();
     waiting.add(new Waiting(key, context.now().steadyMillis()));
   }
 
-  @Override
-  public void onLeft(TreeStep.Digests part) {
+  /** This part needs a look of its own. */
+  void onLeft(TreeStep.Digests part) {
     if (!isGivenUp) {
       leaves.push(part);
     }
@@ -261,16 +260,14 @@ final class TreeExchange implements LeafLook.Exchange {
         });
   }
 
-  @Override
-  public void onFailure(StoreAnswer answer) {
+  void onFailure(StoreAnswer answer) {
     incomplete = true;
     if (!(answer instanceof StoreAnswer.Failed failed) || failed.cause() != StoreAnswer.Cause.DISK) {
       giveUp();
     }
   }
 
-  @Override
-  public void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then) {
+  void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then) {
     long asked = context.now().steadyMillis();
     underWay++;
     count(node.equals(peer) ? HEAD_BYTES : 0);
@@ -281,8 +278,7 @@ final class TreeExchange implements LeafLook.Exchange {
     });
   }
 
-  @Override
-  public void count(long more) {
+  void count(long more) {
     bytes += more;
     rate.onBytes(more);
   }

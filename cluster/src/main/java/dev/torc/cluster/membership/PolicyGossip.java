@@ -2,14 +2,8 @@ package dev.torc.cluster.membership;
 
 import dev.torc.cluster.membership.GossipEffect.PoliciesChanged;
 import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.message.GossipMessage.Ack;
-import dev.torc.cluster.message.GossipMessage.Ack2;
-import dev.torc.cluster.message.GossipMessage.Ping;
 import dev.torc.cluster.message.GossipMessage.Policies;
-import dev.torc.cluster.message.GossipMessage.Pong;
-import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.GossipMessage.Timed;
-import dev.torc.cluster.message.GossipMessage.Want;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyLayers;
@@ -101,12 +95,7 @@ final class PolicyGossip {
         onEntries(policies.entries(), now);
         yield policies.wantsAnswer() && policies.digest() != digest() ? pages(false) : List.of();
       }
-      case Ack ack -> List.of();
-      case Ack2 ack2 -> List.of();
-      case Want want -> List.of();
-      case Ping ping -> List.of();
-      case Pong pong -> List.of();
-      case State state -> List.of();
+      default -> List.of();
     };
   }
 

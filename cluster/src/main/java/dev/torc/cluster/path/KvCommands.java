@@ -78,7 +78,7 @@ public final class KvCommands {
     boolean keeps = set.expiry() instanceof Expiry.KeepTtl;
     write(by.key(set.key()), set.context(), terms, reply, after -> requests.send(
         requests.put(set.key(), content, keeps, after, terms, by), by, reply,
-        outcome -> KvReplies.written(by.key(set.key()), terms.level(), outcome)));
+        outcome -> KvReplies.written(by.key(set.key()), terms.level(), (Outcome.Written) outcome)));
   }
 
   private void setField(KvCommand.Set set, ElementWrite field, Terms terms, ConnectionTerms by,
@@ -96,7 +96,7 @@ public final class KvCommands {
     var terms = terms(del.key(), del.terms(), by);
     write(by.key(del.key()), del.context(), terms, reply, after -> requests.send(
         requests.delete(del.key(), after, terms, by), by, reply,
-        outcome -> KvReplies.deleted(by.key(del.key()), terms.level(), outcome)));
+        outcome -> KvReplies.deleted(by.key(del.key()), terms.level(), (Outcome.Written) outcome)));
   }
 
   public void writeAll(KvCommand.MSet set, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -110,7 +110,8 @@ public final class KvCommands {
       writes.add(requests.put(key, content, false, Optional.empty(), terms(key, set.terms(), by), by));
     }
     requests.gather(writes, by, outcomes -> reply.accept(each(outcomes,
-        i -> KvReplies.written(by.key(keys.get(i)), terms(keys.get(i), set.terms(), by).level(), outcomes[i]))));
+        i -> KvReplies.written(by.key(keys.get(i)), terms(keys.get(i), set.terms(), by).level(),
+            (Outcome.Written) outcomes[i]))));
   }
 
   /** KV.CAS. It is ordered, whatever the levels are. */

@@ -123,13 +123,10 @@ public final class ElementsCoordination extends CompositeCoordination {
 
   private void finishOrLook(boolean looks, EventContext context) {
     if (looks) {
-      look(context);
+      var part = new ReplyTarget.Part(this, LOOK);
+      context.open(new EmptinessCoordination(asked.key(), asked.type(), asked.terms(), part));
     } else {
       finish(replaced, context);
     }
-  }
-
-  private void look(EventContext context) {
-    context.open(new EmptinessCoordination(asked.key(), asked.type(), asked.terms(), new ReplyTarget.Part(this, LOOK)));
   }
 }

@@ -18,6 +18,7 @@ import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.cluster.wire.gossip.MemberClaim.Named;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -161,7 +162,7 @@ public final class Start {
     var named = directory.members().stream()
         .filter(it -> it.name().equals(config.name()) && it.state() != MemberState.LEFT).toList();
     if (directory.label().isEmpty() && named.size() == 1 && directory.cluster() != 0) {
-      add(new StartEffect.RestoreIdentity(named.getFirst()), new StartEffect.Read());
+      Collections.addAll(effects, new StartEffect.RestoreIdentity(named.getFirst()), new StartEffect.Read());
     } else if (directory.label().isEmpty() && directory.hasLeft() && !config.joins()) {
       fail("the node of this directory has left its cluster; its files are in the directory removed.… there. torc join"
           + " adds a new node here. To found another cluster, remove these files");
@@ -181,7 +182,7 @@ public final class Start {
       ask();
     } else if (isOfYoungerCluster()) {
       ring = Ring.empty();
-      add(new StartEffect.Abandon(), new StartEffect.Read());
+      Collections.addAll(effects, new StartEffect.Abandon(), new StartEffect.Read());
     } else {
       ask();
     }
@@ -265,11 +266,11 @@ public final class Start {
         if (!restoring.orElseThrow().isAlone()) {
           hold("it restores its part of the backup");
         }
-        add(prepare, new StartEffect.Read());
+        Collections.addAll(effects, prepare, new StartEffect.Read());
       }
       case StartEffect.InstallRestored install -> {
         close();
-        add(install, new StartEffect.Read());
+        Collections.addAll(effects, install, new StartEffect.Read());
       }
       default -> effects.add(step);
     }
@@ -538,7 +539,7 @@ public final class Start {
   public List<StartEffect> onRemoved() {
     if (!hasEnded) {
       close();
-      add(new StartEffect.Remove(), new StartEffect.Leave());
+      Collections.addAll(effects, new StartEffect.Remove(), new StartEffect.Leave());
       hasEnded = true;
     }
     return taken();
@@ -649,11 +650,6 @@ public final class Start {
     close();
     hasEnded = true;
     effects.add(new StartEffect.Fail(reason));
-  }
-
-  private void add(StartEffect first, StartEffect second) {
-    effects.add(first);
-    effects.add(second);
   }
 
   private List<StartEffect> taken() {

@@ -99,9 +99,9 @@ public final class KvReplies {
         : RespValue.map(VALUE, value, TTL, ttl, WRITTEN, written);
   }
 
-  public static RespValue written(Key key, Level level, Outcome outcome) {
-    return RespValue.map(CONTEXT, context(key, contextOf(outcome)), LEVEL, level(level),
-        REPLICAS, RespValue.integer(replicasOf(outcome)));
+  public static RespValue written(Key key, Level level, Outcome.Written written) {
+    return RespValue.map(CONTEXT, context(key, written.context()), LEVEL, level(level),
+        REPLICAS, RespValue.integer(written.replicas()));
   }
 
   /** @param after the context of the write; without one, it has superseded all values of the field */
@@ -114,24 +114,16 @@ public final class KvReplies {
         REPLICAS, RespValue.integer(written.replicas()));
   }
 
-  public static RespValue deleted(Key key, Level level, Outcome outcome) {
-    return RespValue.map(DELETED, RespValue.integer(ValueReplies.existed(outcome) ? 1 : 0),
-        CONTEXT, context(key, contextOf(outcome)), LEVEL, level(level),
-        REPLICAS, RespValue.integer(replicasOf(outcome)));
+  public static RespValue deleted(Key key, Level level, Outcome.Written written) {
+    return RespValue.map(DELETED, RespValue.integer(written.existed() ? 1 : 0),
+        CONTEXT, context(key, written.context()), LEVEL, level(level),
+        REPLICAS, RespValue.integer(written.replicas()));
   }
 
   public static RespValue swapped(Key key, Outcome.Swapped swapped) {
     return RespValue.map(SWAPPED, RespValue.integer(swapped.isDone() ? 1 : 0), VALUE,
         swapped.held().filter(held -> !swapped.isDone()).map(RespValue::bulk).orElse(RespValue.NIL), CONTEXT,
         context(key, swapped.context()));
-  }
-
-  private static Context contextOf(Outcome outcome) {
-    return ((Outcome.Written) outcome).context();
-  }
-
-  private static int replicasOf(Outcome outcome) {
-    return ((Outcome.Written) outcome).replicas();
   }
 
   private static RespValue context(Key key, Context context) {
