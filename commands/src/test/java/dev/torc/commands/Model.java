@@ -47,7 +47,8 @@ final class Model {
 
   RespValue execute(List<Bytes> words) {
     var command = PARSER.parse(words);
-    var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, segmentation));
+    var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, segmentation,
+        elements -> {}));
     events = executed.events();
     rest = executed.rest();
     return executed.reply();

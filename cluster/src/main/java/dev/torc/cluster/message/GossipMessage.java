@@ -139,17 +139,8 @@ public sealed interface GossipMessage {
       this(cluster, entries, suspicions, topology, disks, policies, Optional.empty());
     }
 
-    public State(String cluster, List<Member> entries, List<Suspicion> suspicions, Optional<Topology> topology,
-        Optional<DiskReport> disks) {
-      this(cluster, entries, suspicions, topology, disks, List.of());
-    }
-
-    public State(String cluster, List<Member> entries, List<Suspicion> suspicions, Optional<Topology> topology) {
-      this(cluster, entries, suspicions, topology, Optional.empty());
-    }
-
     public State(String cluster, List<Member> entries, List<Suspicion> suspicions) {
-      this(cluster, entries, suspicions, Optional.empty());
+      this(cluster, entries, suspicions, Optional.empty(), Optional.empty(), List.of());
     }
 
     public State {

@@ -93,20 +93,13 @@ public record Member(NodeId id, String name, long generation, long version, long
     require(ports.tls == 0 || isPort(ports.tls), "port for TLS", ports.tls);
   }
 
-  /** An entry with the fields of format 2. */
-  public Member(NodeId id, String name, long generation, long version, long heartbeat, String host, int clientPort,
-      int peerPort, String zone, String dataCenter, int weight, MemberState state, long founders, int position,
-      NodeLoad load, int form, ClientPorts ports, Service service) {
-    this(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight, state,
-        founders, position, load, form, ports, service, MemberAccess.NONE);
-  }
-
   /** A node that has never been a member, before its first heartbeat. */
   public static Member founding(NodeId id, String name, long generation, String host, int clientPort, int peerPort,
       String zone, String dataCenter,
       int weight) {
     return new Member(id, name, generation, 0, 0, host, clientPort, peerPort, zone, dataCenter, weight,
-        MemberState.FOUNDING, 0, NO_POSITION, NodeLoad.NONE, Format.CURRENT, ClientPorts.NONE, Service.SERVING)
+        MemberState.FOUNDING, 0, NO_POSITION, NodeLoad.NONE, Format.CURRENT, ClientPorts.NONE, Service.SERVING,
+        MemberAccess.NONE)
         .inFormat(Format.CURRENT);
   }
 

@@ -34,11 +34,7 @@ public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, 
   }
 
   public ReadBound(Context after, long maxStaleMillis, boolean latestOnly) {
-    this(after, maxStaleMillis, latestOnly, 0);
-  }
-
-  public ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped) {
-    this(after, maxStaleMillis, latestOnly, provesReaped, Outlines.WHOLE, Optional.empty(), false);
+    this(after, maxStaleMillis, latestOnly, 0, Outlines.WHOLE, Optional.empty(), false);
   }
 
   /** For a read that follows no client's writes. Only the conflict rule of the key holds for it. */

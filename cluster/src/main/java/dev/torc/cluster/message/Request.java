@@ -310,11 +310,6 @@ public sealed interface Request {
   record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, Optional<Glob> pattern, Level level)
       implements
         Request {
-    /** Of all keys. */
-    public Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) {
-      this(database, ranges, from, limit, Optional.empty(), Level.QUORUM);
-    }
-
     public Scan from(ScanPoint next) {
       return new Scan(database, ranges, next, limit, pattern, level);
     }

@@ -11,9 +11,5 @@ package dev.torc.cluster.recovery;
  * @param soleSlots how many slots have caught up since the process started, although their keys with N 1 may be lost
  */
 public record CatchUpState(int slots, int pending, long records, long sinceMillis, boolean isWaiting, int soleSlots) {
-  public static final CatchUpState NONE = new CatchUpState(0, 0, 0, 0, false);
-
-  public CatchUpState(int slots, int pending, long records, long sinceMillis, boolean isWaiting) {
-    this(slots, pending, records, sinceMillis, isWaiting, 0);
-  }
+  public static final CatchUpState NONE = new CatchUpState(0, 0, 0, 0, false, 0);
 }

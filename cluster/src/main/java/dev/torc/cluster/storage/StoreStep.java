@@ -209,10 +209,6 @@ public sealed interface StoreStep
       this(key, page, mostSent, Outlines.WHOLE);
     }
 
-    public FetchPage(Key key, Selected.Page page) {
-      this(key, page, Fetch.NO_LIMIT);
-    }
-
     @Override
     public FetchPage outlining(int aboveBytes) {
       return new FetchPage(key, page, mostSent, aboveBytes);
@@ -318,21 +314,12 @@ public sealed interface StoreStep
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
-        Optional<Hidden> hidden, List<ElementWrite> writes) {
-      this(key, content, causality, seenHlc, limits, hidden, writes, false);
-    }
-
-    public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
         List<ElementWrite> writes) {
-      this(key, content, causality, seenHlc, limits, Optional.empty(), writes);
-    }
-
-    public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits) {
-      this(key, content, causality, seenHlc, limits, List.of());
+      this(key, content, causality, seenHlc, limits, Optional.empty(), writes, false);
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc) {
-      this(key, content, causality, seenHlc, SiblingLimits.NONE);
+      this(key, content, causality, seenHlc, SiblingLimits.NONE, List.of());
     }
 
     @Override
@@ -706,12 +693,8 @@ public sealed interface StoreStep
    */
   record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, boolean withHidden,
       Optional<Glob> pattern) implements StoreStep {
-    public Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, boolean withHidden) {
-      this(database, ranges, from, limit, withHidden, Optional.empty());
-    }
-
     public Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) {
-      this(database, ranges, from, limit, false);
+      this(database, ranges, from, limit, false, Optional.empty());
     }
 
     /** Whether it lists the keys of this database. */

@@ -16,6 +16,7 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
@@ -225,7 +226,8 @@ class AfterTranscriptTest extends Transcript {
 
   private static Request.Read unlessReaped(StoredRecord record, int replicas) {
     return new Request.Read(KEY, Asked.terms(Level.ONE),
-        new ReadBound(Context.of(record.version()), ReadBound.ANY_AGE, false, replicas));
+        new ReadBound(Context.of(record.version()), ReadBound.ANY_AGE, false, replicas,
+        Outlines.WHOLE, Optional.empty(), false));
   }
 
   private static ReadBound bound(StoredRecord record) {

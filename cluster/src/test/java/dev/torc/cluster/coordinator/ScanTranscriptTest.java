@@ -56,7 +56,8 @@ class ScanTranscriptTest extends Transcript {
     var policies = PolicyTable.EMPTY.with(KEY.bytes(), Optional.of(single));
     coordinator = coordinator(ringWhereSelfIs(0), 100, B, C, D, E);
     coordinator.onPolicies(new Requirements(Level.SLOPPY, Level.SLOPPY, TIMEOUT, () -> policies));
-    ask(new Request.Scan(0, List.of(new SlotRange(KEY.slot(), KEY.slot())), ScanPoint.START, 10));
+    ask(new Request.Scan(0, List.of(new SlotRange(KEY.slot(), KEY.slot())), ScanPoint.START, 10,
+        Optional.empty(), Level.QUORUM));
     coordinator.onRing(ringWhereSelfIs(-1), now);
     stores(1, new StoreAnswer.Page(List.of(KEY), ScanPoint.END));
     says(answers(2, page(ScanPoint.END)), reply(new Outcome.Listed(List.of(KEY), ScanPoint.END)));
@@ -262,7 +263,7 @@ class ScanTranscriptTest extends Transcript {
   }
 
   private static Request scan(ScanPoint from, int limit) {
-    return new Request.Scan(0, ALL, from, limit);
+    return new Request.Scan(0, ALL, from, limit, Optional.empty(), Level.QUORUM);
   }
 
   private static StoreStep list(ScanPoint from, int limit) {

@@ -139,7 +139,7 @@ class DiskVerdictTest {
   private static State answer(int from, Disk runsOn, long generation, Disk... known) {
     var disks = KnownDisks.NONE.with(new NodeId(from), Disks.of(runsOn)).with(SELF, new Disks(List.of(known)));
     return sent(new State("torc", entries(generation), List.of(), Optional.of(TOPOLOGY),
-        Optional.of(new DiskReport(new NodeId(from), disks))), Format.CURRENT);
+        Optional.of(new DiskReport(new NodeId(from), disks)), List.of()), Format.CURRENT);
   }
 
   private static State sent(State state, int format) {

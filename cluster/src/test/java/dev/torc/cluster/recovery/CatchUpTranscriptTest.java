@@ -21,7 +21,7 @@ class CatchUpTranscriptTest extends RecoveryTranscript {
     says(tick());
     assertThat(told.getLast().isWaiting()).isFalse();
     says(tickAfter(AGAIN));
-    assertThat(told.getLast()).isEqualTo(new CatchUpState(Slot.COUNT, 1, 0, NOON, true));
+    assertThat(told.getLast()).isEqualTo(new CatchUpState(Slot.COUNT, 1, 0, NOON, true, 0));
     says(tickAfter(SETTLED - AGAIN), asks(B, 0, records(FROM)));
   }
 

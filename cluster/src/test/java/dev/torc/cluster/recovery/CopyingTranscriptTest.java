@@ -39,7 +39,7 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     says(stores(4, accepted()));
     says(tick());
     says(tickAfter(10 * AGAIN));
-    assertThat(told.getLast()).isEqualTo(new CatchUpState(0, 0, 1, 0, false));
+    assertThat(told.getLast()).isEqualTo(new CatchUpState(0, 0, 1, 0, false, 0));
   }
 
   @Test
@@ -273,7 +273,7 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     says(tickAfter(AGAIN));
     assertThat(told.getLast().isWaiting()).isFalse();
     says(tickAfter(AGAIN));
-    assertThat(told.getLast()).isEqualTo(new CatchUpState(Slot.COUNT, 1, 1, NOON, true));
+    assertThat(told.getLast()).isEqualTo(new CatchUpState(Slot.COUNT, 1, 1, NOON, true, 0));
     upkeep.onPeerUp(B, now());
     says(tickAfter(AGAIN), asks(C, 3, records(FROM)));
   }

@@ -12,11 +12,13 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SessionRulesTest {
@@ -35,7 +37,8 @@ class SessionRulesTest {
     rules.learn(Asked.read(KEY, Level.QUORUM), found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT,
         Content.of(Bytes.of("v"))), 2));
     var read = rules.read(Asked.read(KEY, Level.ONE));
-    assertThat(read.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 2));
+    assertThat(read.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 2,
+        Outlines.WHOLE, Optional.empty(), false));
     assertThat(read.level()).isEqualTo(Level.ONE);
     rules.learn(read, found(StoredRecord.EMPTY, 2));
     assertThat(rules.read(Asked.read(KEY, Level.ONE)).bound()).isEqualTo(Asked.ANY_ANSWER);
@@ -69,7 +72,8 @@ class SessionRulesTest {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 1));
     var before = rules.before(Asked.read(KEY, Level.QUORUM).withoutValues()).orElseThrow();
     assertThat(before.level()).isEqualTo(Level.QUORUM);
-    assertThat(before.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 3).withoutValues(1));
+    assertThat(before.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 3,
+        Outlines.WHOLE, Optional.empty(), false).withoutValues(1));
     rules.learn(before, found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT, Content.of(Bytes.of("v"))), 2));
     assertThat(rules.before(Asked.read(KEY, Level.QUORUM).withoutValues())).isEmpty();
   }

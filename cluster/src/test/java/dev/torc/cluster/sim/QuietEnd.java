@@ -19,6 +19,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -139,7 +140,8 @@ public final class QuietEnd {
   /** Sends ordered commands on several keys, a scan and a count. */
   private void useSeveral(SimNode node) {
     ask(node, SimPrograms.request("MSETNX {q}a q {q}b q", "RENAME {q}a {q}b", "DEL {q}b"), -1, Outcome.Executed.class);
-    ask(node, new Request.Scan(0, ranges, ScanPoint.START, 100), -1, Outcome.Listed.class);
+    ask(node, new Request.Scan(0, ranges, ScanPoint.START, 100,
+        Optional.empty(), Level.QUORUM), -1, Outcome.Listed.class);
     ask(node, new Request.CountAll(0, SlotRange.ALL), -1, Outcome.Counted.class);
   }
 

@@ -133,7 +133,7 @@ public abstract class ElementContract extends DatabaseContract {
     int place = 0;
     for (boolean isLast = false; !isLast;) {
       var page = new Selected.Page(ValueType.HASH, place, 50);
-      var answer = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), page));
+      var answer = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), page, StoreStep.Fetch.NO_LIMIT));
       var record = answer.record();
       assertThat(record.latest()).isEqualTo(held(store, "h").latest());
       record.elements().forEach(element -> found.add(element.name().text()));
@@ -150,7 +150,8 @@ public abstract class ElementContract extends DatabaseContract {
     one(store, wipe("h"));
     one(store, set("h", "b", "d"));
     one(store, remove("h", "d"));
-    var page = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, 50)));
+    var page = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, 50),
+        StoreStep.Fetch.NO_LIMIT));
     assertThat(page.record().elements()).extracting(element -> element.name().text()).containsExactly("b", "d");
   }
 
@@ -165,7 +166,8 @@ public abstract class ElementContract extends DatabaseContract {
     assertThat(liveOnPage(store, 50)).containsExactly("", "a", "b");
     one(store, remove("h", "a"));
     assertThat(liveOnPage(store, 50)).containsExactly("", "b");
-    var ofSet = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.SET, 0, 50)));
+    var ofSet = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.SET, 0, 50),
+        StoreStep.Fetch.NO_LIMIT));
     assertThat(ofSet.record().elements()).isEmpty();
     assertThat(liveOnPage(store, 50)).containsExactly("", "b");
     one(store, wipe("h"));
@@ -174,7 +176,8 @@ public abstract class ElementContract extends DatabaseContract {
 
   /** The names on the first page of the hash whose own records have a value. */
   private List<String> liveOnPage(ReplicaStore store, int limit) {
-    var page = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, limit)));
+    var page = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, limit),
+        StoreStep.Fetch.NO_LIMIT));
     return page.record().elements().stream().filter(element -> element.live(VersionVector.EMPTY, 0).isPresent())
         .map(element -> element.name().text()).toList();
   }
@@ -199,10 +202,11 @@ public abstract class ElementContract extends DatabaseContract {
     var store = store();
     var large = Content.of(Bytes.of(new byte[(int) Selected.Page.MAX_BYTES / 2]));
     one(store, write("h", large, "a", "b", "c", "d"));
-    var first = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, 50)));
+    var first = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, 50),
+        StoreStep.Fetch.NO_LIMIT));
     assertThat(first.record().elements()).hasSize(2);
     var rest = new Selected.Page(ValueType.HASH, first.lastPlace() + 1, 50);
-    var second = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), rest));
+    var second = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), rest, StoreStep.Fetch.NO_LIMIT));
     assertThat(second.record().elements()).hasSize(2).doesNotContainAnyElementsOf(first.record().elements());
     assertThat(second.lastPlace()).isEqualTo(Key.LAST_PLACE);
   }

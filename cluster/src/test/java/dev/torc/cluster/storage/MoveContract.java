@@ -71,7 +71,7 @@ public abstract class MoveContract extends SlotContract {
     var range = new SlotRange(SLOT - 1, SLOT);
     for (var step : List.of(fetch("a"),
         new StoreStep.Merge(key("a"), StoredRecord.EMPTY),
-        new StoreStep.FetchPage(key("a"), new Selected.Page(ValueType.SET, 0, 10)),
+        new StoreStep.FetchPage(key("a"), new Selected.Page(ValueType.SET, 0, 10), StoreStep.Fetch.NO_LIMIT),
         new StoreStep.FetchRange(key("a"), Selected.Range.count(ValueType.SET)),
         new StoreStep.Scan(0, List.of(range), from, 10),
         new SlotStep.Records(range, from, 100),

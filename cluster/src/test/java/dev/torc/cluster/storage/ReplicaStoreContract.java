@@ -117,17 +117,18 @@ public abstract class ReplicaStoreContract extends LookContract {
     var store = store();
     var limits = new SiblingLimits(2, 2, 1_000);
     var blind = Causality.after(Context.NOTHING);
-    one(store, new StoreStep.Put(key("a"), content("1"), blind, 0, limits));
-    var second = (Stored) one(store, new StoreStep.Put(key("a"), content("2"), blind, 0, limits));
-    var third = (Failed) one(store, new StoreStep.Put(key("a"), content("3"), blind, 0, limits));
+    one(store, new StoreStep.Put(key("a"), content("1"), blind, 0, limits, List.of()));
+    var second = (Stored) one(store, new StoreStep.Put(key("a"), content("2"), blind, 0, limits, List.of()));
+    var third = (Failed) one(store, new StoreStep.Put(key("a"), content("3"), blind, 0, limits, List.of()));
     assertThat(third.cause()).isEqualTo(StoreAnswer.Cause.SIBLINGS);
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(second.record()));
     var seen = Causality.after(Context.of(second.record().version()));
-    assertThat(((Stored) one(store, new StoreStep.Put(key("a"), content("4"), seen, 0, limits))).record().siblings())
+    assertThat(((Stored) one(store, new StoreStep.Put(key("a"), content("4"), seen, 0, limits,
+        List.of()))).record().siblings())
         .hasSize(1);
     var large = content("x".repeat(1_000));
-    assertThat(one(store, new StoreStep.Put(key("a"), large, blind, 0, limits))).isInstanceOf(Failed.class);
-    assertThat(one(store, new StoreStep.Put(key("b"), content("x".repeat(2_000)), blind, 0, limits)))
+    assertThat(one(store, new StoreStep.Put(key("a"), large, blind, 0, limits, List.of()))).isInstanceOf(Failed.class);
+    assertThat(one(store, new StoreStep.Put(key("b"), content("x".repeat(2_000)), blind, 0, limits, List.of())))
         .isInstanceOf(Stored.class);
   }
 

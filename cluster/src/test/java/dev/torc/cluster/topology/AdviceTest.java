@@ -3,6 +3,7 @@ package dev.torc.cluster.topology;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.ring.Copies;
@@ -28,7 +29,7 @@ class AdviceTest {
     int number = members.size() + 1;
     int position = members.stream().mapToInt(Member::weight).sum();
     members.add(new Member(new NodeId(number), "n" + number, 1, 1, 1, "host", 1, 2, zone, center, weight,
-        MemberState.NORMAL, 1, position, load, 2, Member.ClientPorts.NONE, Member.Service.SERVING));
+        MemberState.NORMAL, 1, position, load, 2, Member.ClientPorts.NONE, Member.Service.SERVING, MemberAccess.NONE));
   }
 
   private void nodes(int count, int used) {

@@ -38,7 +38,8 @@ class FormatTwoTest {
 
   @Test
   void aNewNodeOfFormatFiveReadsTheAnswer() {
-    var state = new GossipMessage.State("torc", List.of(NEWCOMER), List.of(), Optional.empty());
+    var state = new GossipMessage.State("torc", List.of(NEWCOMER), List.of(), Optional.empty(), Optional.empty(),
+        List.of());
     var in = new ByteReader(JoinRequest.Answer.joined(state).encode(Format.FIFTH));
     in.text();
 

@@ -20,18 +20,8 @@ import java.util.Map;
  */
 public record ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
     Map<String, Bytes> texts, List<KeyName> awaited, List<KeyName> followed, boolean isMonitored) {
-  public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
-      Map<String, Bytes> texts, List<KeyName> awaited) {
-    this(timeMicros, seed, events, programs, texts, awaited, List.of(), false);
-  }
-
-  public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
-      Map<String, Bytes> texts) {
-    this(timeMicros, seed, events, programs, texts, List.of());
-  }
-
   public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs) {
-    this(timeMicros, seed, events, programs, Collections.emptyMap());
+    this(timeMicros, seed, events, programs, Collections.emptyMap(), List.of(), List.of(), false);
   }
 
   /** A request that removes what has expired of one key. */

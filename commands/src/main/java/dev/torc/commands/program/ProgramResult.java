@@ -28,11 +28,6 @@ import java.util.stream.IntStream;
 public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
     List<Message> messages,
     List<Denied> denials, List<Long> fingerprints, List<AddedEntries> entries, List<Called> calls) {
-  public ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
-      List<Message> messages, List<Denied> denials, List<Long> fingerprints) {
-    this(reply, isTooLarge, rest, events, messages, denials, fingerprints, List.of(), List.of());
-  }
-
   /** @param step the place of the script in its transaction */
   public record Message(int step, PubSubCommand.Publish publish) {}
 

@@ -12,13 +12,8 @@ import java.util.random.RandomGenerator;
  */
 public record CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript,
     Segmentation segmentation, IntConsumer onStore) {
-  public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript,
-      Segmentation segmentation) {
-    this(database, nowMillis, random, isInScript, segmentation, elements -> {});
-  }
-
   /** For a command that gives no string segments. */
   public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript) {
-    this(database, nowMillis, random, isInScript, Segmentation.NEVER);
+    this(database, nowMillis, random, isInScript, Segmentation.NEVER, elements -> {});
   }
 }

@@ -67,7 +67,8 @@ final class Executing implements ProgramHost {
 
   List<ProgramResult> run(List<Program> programs) {
     memory.beginRequest();
-    var request = new ProgramRequest(7_000_001, seed, new EventClasses(events), programs, texts);
+    var request = new ProgramRequest(7_000_001, seed, new EventClasses(events), programs, texts, List.of(),
+        List.of(), false);
     return ProgramResult.decode(runner.run(request.encoded(), keyspace, nowMillis, mostBytes, this));
   }
 

@@ -31,7 +31,7 @@ class ProgramCodecTest {
         List.of(new Program(RespVersion.RESP3, 2, Optional.of(WORD), transaction),
             Program.of(0, new Program.Retry(WORDS)), Program.of(0, new Program.Watch(WORDS)),
             Program.of(0, new Program.Find(WORD))),
-        Map.of("s", WORD));
+        Map.of("s", WORD), List.of(), List.of(), false);
     assertThat(HexFormat.of().formatHex(request.encoded().array())).isEqualTo(
         "ac0207014b0401020101770501030177feffffffffffffffff0103000201770001017301660102017700"
             + "0002000000030201770000000004020177000000000601770101730177");
@@ -44,8 +44,9 @@ class ProgramCodecTest {
     var results = List.of(
         new ProgramResult(WORD, true, Optional.of(new Rest(200, Optional.of(new IndexRange(1, -1)))),
             List.of(new KeyspaceEvent('g', "del", KEY)), List.of(new ProgramResult.Message(130, publish)),
-            List.of(new ProgramResult.Denied(Denial.Subject.KEY, WORD)), List.of(500L)),
-        new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of()));
+            List.of(new ProgramResult.Denied(Denial.Subject.KEY, WORD)), List.of(500L), List.of(), List.of()),
+        new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
+        List.of(), List.of()));
     var encoded = ProgramResult.encode(results);
     assertThat(HexFormat.of().formatHex(encoded.array())).isEqualTo(
         "020101c8010101ffffffffffffffffff0101670364656c030177018201000177000101017701f40301770000000000000177");

@@ -113,7 +113,8 @@ class ProgramRunnerTest {
   @Test
   void bytesThatAreCutOffAreRefused() {
     var whole = new ProgramRequest(1, -1, EventClasses.NONE,
-        List.of(Program.of(2, multi(words("GET k"), node.script("return 1"), new Program.Later()))), node.texts);
+        List.of(Program.of(2, multi(words("GET k"), node.script("return 1"), new Program.Later()))), node.texts,
+        List.of(), List.of(), false);
 
     assertThat(ProgramRequest.decode(whole.encoded())).isEqualTo(whole);
     for (int size = 0; size < whole.encoded().size(); size++) {

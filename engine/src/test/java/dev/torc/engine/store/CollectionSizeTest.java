@@ -87,7 +87,7 @@ class CollectionSizeTest {
     int place = 0;
     while (place <= Key.LAST_PLACE) {
       var page = (HeldPage) one(store,
-          new StoreStep.FetchPage(BOARD, new Selected.Page(ValueType.HASH, place, AT_ONCE)))
+          new StoreStep.FetchPage(BOARD, new Selected.Page(ValueType.HASH, place, AT_ONCE), StoreStep.Fetch.NO_LIMIT))
           .content();
       for (var element : page.record().elements()) {
         sum ^= Survey.hash(BOARD.element(element.id()), element.record(), page.record().deleted(0));

@@ -87,7 +87,7 @@ class LargeRecordsTest {
 
     for (var kind : List.<IntFunction<ReadStep>>of(i -> new StoreStep.Fetch(key(i), StoreStep.Fetch.NO_LIMIT),
         i -> new StoreStep.Look(key(i), Selected.NONE), i -> new LoanStep.Take(key(i), i, List.of()),
-        i -> new StoreStep.FetchPage(key(i), new Selected.Page(ValueType.HASH, 0, 1)),
+        i -> new StoreStep.FetchPage(key(i), new Selected.Page(ValueType.HASH, 0, 1), StoreStep.Fetch.NO_LIMIT),
         i -> new StoreStep.FetchRange(key(i), Selected.Range.count(ValueType.HASH)),
         i -> new HintStep.FetchKept(key(i), List.of(OWNER), StoreStep.Fetch.NO_LIMIT, List.of()))) {
       var whole = performAll(i -> kind.apply(i).outlining(Outlines.WHOLE));

@@ -65,7 +65,8 @@ class ShardLinkTest {
   void aShortReadPassesLongOnesThatWait(@TempDir Path directory) {
     var host = new EngineHost(() -> new Moment(System.nanoTime() / 1_000_000, System.currentTimeMillis()),
         new SplittableRandom(1), Boot.ofThisMachine(), broken -> {});
-    var page = new StoreStep.FetchPage(Key.of(Bytes.of("k")), new Selected.Page(ValueType.SET, 0, 1_000));
+    var page = new StoreStep.FetchPage(Key.of(Bytes.of("k")), new Selected.Page(ValueType.SET, 0, 1_000),
+        StoreStep.Fetch.NO_LIMIT);
     var vertx = Vertx.vertx();
     var answered = new ArrayList<Long>();
     try (var engine = RocksEngine.open(EngineConfig.of(directory, 64 << 20).withShards(1), host)) {

@@ -80,7 +80,7 @@ class NodeMetricsTest {
     long ended = SystemClock.now().steadyMillis();
     node.state.rounds().note(new PairRound(StateFixture.N2, true, ended, 12, 11, 3_000));
     node.state.rounds().note(new PairRound(StateFixture.N3, false, ended, 9, 4, 500));
-    node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, 1_800_000_000_000L, true));
+    node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, 1_800_000_000_000L, true, 0));
     metrics.refresh(node.state);
     assertThat(lines()).contains("torc_divergent_keys{peer=\"n2\"} 12.0", "torc_antientropy_repaired_total 15.0",
         "torc_antientropy_bytes_total 3500.0", "torc_catchup_slots 100.0", "torc_catchup_slots_pending 64.0",

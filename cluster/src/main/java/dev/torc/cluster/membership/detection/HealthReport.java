@@ -26,12 +26,8 @@ public record HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, L
     unconnected = List.copyOf(unconnected);
   }
 
-  public HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, List<NodeId> wrongClocks) {
-    this(peers, suspicions, wrongClocks, List.of());
-  }
-
   public HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions) {
-    this(peers, suspicions, List.of());
+    this(peers, suspicions, List.of(), List.of());
   }
 
   public HealthReport withWrongClocks(List<NodeId> nodes) {

@@ -21,10 +21,6 @@ public record StartConfig(String cluster, String name, Address address, List<Add
     seeds = List.copyOf(seeds);
   }
 
-  public StartConfig(String cluster, String name, Address address, List<Address> seeds, boolean joins) {
-    this(cluster, name, address, seeds, joins, Optional.empty(), PolicyTable.EMPTY);
-  }
-
   /** This node has been such a member, unless another process still runs with these settings. */
   boolean describes(Member member) {
     return member.name().equals(name) && Address.of(member).equals(address);

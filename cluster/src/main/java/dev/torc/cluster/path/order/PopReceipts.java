@@ -22,8 +22,6 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.resp.RespVersion;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -164,11 +162,10 @@ public final class PopReceipts {
   }
 
   private void runOnce(Receipt command, Action giveUp, Consumer<ProgramResult> then) {
-    var program = new Program(RespVersion.RESP2, command.database, Program.UNRESTRICTED,
-        new Program.Words(command.words));
+    var program = Program.of(command.database, new Program.Words(command.words));
     var request = new ProgramRequest(loop.wallMicros(), loop.random().nextLong(),
         requests.requirements().policies().events(),
-        List.of(program), Collections.emptyMap(), List.of());
+        List.of(program));
     requests.ask(
         new Request.Ordered(command.keys().stream().distinct().toList(), request.encoded(), ChosenLevels.MAJORITY, 0,
             false, false),

@@ -33,18 +33,12 @@ public record ConnectionTerms(long line, int database, Optional<Level> read, Opt
     boolean readOnly, Optional<Session> session, RecentWrites writes, RespVersion version, Identity identity,
     Map<Key, Long> watched, CommandMemory memory, Optional<RequestId> requestId) {
   private static final Optional<Level> ONE = Optional.of(Level.ONE);
-  /** For RESP2 and a client that has not logged in. */
-  public ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write, boolean readOnly,
-      Optional<Session> session, RecentWrites writes) {
-    this(line, database, read, write, readOnly, session, writes, RespVersion.RESP2, Identity.UNKNOWN,
-        Collections.emptyMap(),
-        CommandMemory.NONE, Optional.empty());
-  }
 
   /** The terms of a client that has not changed any setting. */
   public static ConnectionTerms fresh(long line) {
     return new ConnectionTerms(line, 0, Optional.empty(), Optional.empty(), false, Optional.empty(),
-        new RecentWrites());
+        new RecentWrites(),
+        RespVersion.RESP2, Identity.UNKNOWN, Collections.emptyMap(), CommandMemory.NONE, Optional.empty());
   }
 
   /** The key of this name in the selected database. */

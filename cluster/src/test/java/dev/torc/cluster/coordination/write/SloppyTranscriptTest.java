@@ -204,7 +204,7 @@ class SloppyTranscriptTest extends Transcript {
     nothingIsOpen();
     says(ask(write("v", Level.ANY)),
         store(14, new HintStep.PutKept(replicas, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC,
-            ((StoreStep.Put) put("v")).limits()), StoredRecord.EMPTY)));
+            ((StoreStep.Put) put("v")).limits(), List.of()), StoredRecord.EMPTY)));
   }
 
   @Test

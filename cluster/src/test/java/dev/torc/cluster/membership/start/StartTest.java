@@ -61,7 +61,8 @@ class StartTest {
   }
 
   private static Start start(boolean joins) {
-    return new Start(new StartConfig("torc", "n1", Address.of(SELF), List.of(Address.of(PEER)), joins),
+    return new Start(new StartConfig("torc", "n1", Address.of(SELF), List.of(Address.of(PEER)), joins,
+        Optional.empty(), PolicyTable.EMPTY),
         new SplittableRandom(1));
   }
 
@@ -97,7 +98,7 @@ class StartTest {
 
   private void alsoAnswer(Address at, long epoch, Member... members) {
     answers.add(new Answer(at, new State("torc", List.of(members), List.of(), Optional.of(topology(epoch, members)),
-        Optional.of(new DiskReport(members[0].id(), KnownDisks.NONE)))));
+        Optional.of(new DiskReport(members[0].id(), KnownDisks.NONE)), List.of())));
   }
 
   private List<String> round() {
@@ -577,7 +578,8 @@ class StartTest {
   @Test
   void aMemberOfSeveralDoesNotChangeToAWildcardHost() {
     isMemberIn(1);
-    start = new Start(new StartConfig("torc", "n1", new Address("::", 17_001), List.of(), false),
+    start = new Start(new StartConfig("torc", "n1", new Address("::", 17_001), List.of(), false,
+        Optional.empty(), PolicyTable.EMPTY),
         new SplittableRandom(1));
     assertThat(round()).singleElement().asString().contains("Fail", "announce.host");
   }

@@ -14,7 +14,9 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Outlines;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Nodes whose answers promise too much: which writes they cover, how old they are, or which replicas hold a write. */
@@ -117,7 +119,7 @@ final class BoundMutants {
     public Request asked(SimNode node, long id, Request request) {
       return request instanceof Request.Read it && it.bound().provesReaped() > 0
           ? new Request.Read(it.key(), it.terms(), new ReadBound(it.bound().after(), it.bound().maxStaleMillis(),
-              it.bound().latestOnly(), 1))
+              it.bound().latestOnly(), 1, Outlines.WHOLE, Optional.empty(), false))
           : request;
     }
   }

@@ -9,6 +9,7 @@ import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.kernel.RandomStream;
@@ -75,7 +76,8 @@ final class Machine {
     if (isWanted && start == null) {
       site.trace(this + " starts");
       start = new Start(
-          new StartConfig(Site.CLUSTER, settings.name, announced.orElse(address), settings.seeds, settings.joins),
+          new StartConfig(Site.CLUSTER, settings.name, announced.orElse(address), settings.seeds, settings.joins,
+          Optional.empty(), PolicyTable.EMPTY),
           site.kernel.nextStream("start"));
     }
   }

@@ -140,6 +140,6 @@ class DiskSchedule extends Schedule {
   private State answer(SimNode from) {
     var entries = cluster.nodes().stream().map(node -> Member.founding(node.id(), "n", 0, "host", 1, 1, "", "", 1)
         .withStanding(MemberState.NORMAL, 1, node.index())).toList();
-    return new State("torc", entries, List.of(), Optional.empty(), Optional.of(from.directory().report()));
+    return new State("torc", entries, List.of(), Optional.empty(), Optional.of(from.directory().report()), List.of());
   }
 }

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -191,7 +192,8 @@ final class LostDisks {
         || !node.disk().store().wholeness(slot).isWhole(), Law.STAYS_INCOMPLETE, name + " at " + node.index());
     var range = List.of(new SlotRange(slot, slot));
     var requests = new ArrayList<Request>(List.of(SimPrograms.request("APPEND {" + name + "}beside x"),
-        write(beside(name), "any", Level.ANY), new Request.Scan(0, SlotRange.ALL, ScanPoint.START, 10),
+        write(beside(name), "any", Level.ANY), new Request.Scan(0, SlotRange.ALL, ScanPoint.START, 10,
+        Optional.empty(), Level.QUORUM),
         new Request.CountAll(0, SlotRange.ALL), new Request.CountHere(0, range),
         new Request.ScanHere(0, range, ScanPoint.START, 10)));
     READ_LEVELS.forEach(level -> requests.addAll(

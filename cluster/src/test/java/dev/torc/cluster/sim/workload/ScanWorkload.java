@@ -17,6 +17,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -73,7 +74,8 @@ public final class ScanWorkload {
       then.run();
       return;
     }
-    cluster.clients().ask(node, new Request.Scan(StoreStep.EVERY_DATABASE, ranges, from, 2), -1, false, outcome -> {
+    cluster.clients().ask(node, new Request.Scan(StoreStep.EVERY_DATABASE, ranges, from, 2,
+        Optional.empty(), Level.QUORUM), -1, false, outcome -> {
       if (outcome instanceof Outcome.Listed listed) {
         listed.keys().forEach(key -> missing.remove(key));
         if (listed.next().isEnd()) {

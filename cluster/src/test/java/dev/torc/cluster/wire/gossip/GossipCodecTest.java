@@ -16,6 +16,7 @@ import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.GossipMessage.Syn;
 import dev.torc.cluster.message.GossipMessage.Want;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
@@ -190,7 +191,7 @@ public class GossipCodecTest {
         MemberState.values()[random.nextInt(3)], random.nextLong(), position,
         new NodeLoad(random.nextLong(), random.nextLong(), random.nextLong()), 1 + random.nextInt(2),
         new Member.ClientPorts(random.nextInt(65_536), random.nextInt(65_536)),
-        Member.Service.values()[random.nextInt(3)]);
+        Member.Service.values()[random.nextInt(3)], MemberAccess.NONE);
   }
 
   private static MemberDigest digest(Random random) {

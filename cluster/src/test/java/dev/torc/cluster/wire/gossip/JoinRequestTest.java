@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.ring.NodeId;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class JoinRequestTest {
   private static final Member NEWCOMER = new Member(new NodeId(4), "n4", 1, 2, 3, "host", 6379, 7379, "zone", "dc", 2,
       MemberState.NORMAL, 9, -1, new NodeLoad(1, 2, 3, new NodeLoad.Room(4, 5, 6)), 2,
-      new Member.ClientPorts(16_379, 16_380), Member.Service.STARTING);
+      new Member.ClientPorts(16_379, 16_380), Member.Service.STARTING, MemberAccess.NONE);
 
   @Test
   void aRequestIsReadBackAsItWasWritten() {
@@ -65,6 +66,6 @@ class JoinRequestTest {
 
   private static JoinRequest.Answer joined() {
     return JoinRequest.Answer.joined(new GossipMessage.State("c", List.of(NEWCOMER), List.of(),
-        Optional.of(new ArbitraryTopology(new SplittableRandom(5)).topology())));
+        Optional.of(new ArbitraryTopology(new SplittableRandom(5)).topology()), Optional.empty(), List.of()));
   }
 }

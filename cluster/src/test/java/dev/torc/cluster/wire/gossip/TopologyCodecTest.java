@@ -64,7 +64,8 @@ class TopologyCodecTest {
 
   @Test
   void gossipCarriesTheTopologyInBothFormats() {
-    var state = new GossipMessage.State("c", List.of(), List.of(), Optional.of(topology(1)));
+    var state = new GossipMessage.State("c", List.of(), List.of(), Optional.of(topology(1)), Optional.empty(),
+        List.of());
     assertThat(GossipCodec.decode(GossipCodec.encode(state))).isEqualTo(state);
     assertThat(GossipCodec.decode(GossipCodec.encode(state, Format.SECOND))).isEqualTo(state);
   }

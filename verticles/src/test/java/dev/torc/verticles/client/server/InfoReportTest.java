@@ -73,10 +73,10 @@ class InfoReportTest {
   void theProgressOfCatchingUpIsReported() {
     assertThat(line("catching_up:")).isEqualTo("catching_up:no");
     long began = SystemClock.now().wallMillis() - 7_500;
-    node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, began, false));
+    node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, began, false, 0));
     assertThat(seconds("^catching_up:64 of 100 slots left after (\\d+) s, 1234 records so far$", line("catching_up:")))
         .isBetween(7L, (SystemClock.now().wallMillis() - began) / 1_000);
-    node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, began, true));
+    node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, began, true, 0));
     assertThat(line("catching_up:")).endsWith(", waiting: too few of the other replicas can be reached");
   }
 
