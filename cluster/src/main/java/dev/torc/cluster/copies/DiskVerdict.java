@@ -10,9 +10,7 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
-import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -49,14 +47,8 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
   /**
    * @param answers the latest answer of each other member of this node's cluster that has answered
    * @param laterLife a generation of this node that gossip has reported, and that another process had
+   * @param ring the latest one
    */
-  public static DiskVerdict of(DirectoryLabel own, List<State> answers, OptionalLong laterLife) {
-    var ring = answers.stream().flatMap(answer -> answer.topology().stream())
-        .max(Comparator.comparingLong(Topology::epoch)).map(latest -> Ring.of(latest, Ring.empty()));
-    return of(own, answers, laterLife, ring.orElse(Ring.empty()));
-  }
-
-  /** The same for a caller that has the latest ring. */
   public static DiskVerdict of(DirectoryLabel own, List<State> answers, OptionalLong laterLife, Ring ring) {
     var telling = answers.stream().filter(answer -> entries(answer, own.id()).findAny().isPresent()).toList();
     var reports = new Reports(own, telling);

@@ -20,6 +20,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.gossip.GossipCodec;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -64,7 +65,7 @@ class DiskVerdictTest {
   @Test
   void aMemberThatTheDirectoryKnowsToBeAnOlderCopyConfirmsNothing() {
     var known = KnownDisks.NONE.with(SELF, Disks.of(OWN)).with(new NodeId(2), Disks.of(OWN.raised(200, false)));
-    assertThat(DiskVerdict.of(new DirectoryLabel(SELF, GENERATION, known), List.of(answer(2, OWN, GENERATION, OWN)),
+    assertThat(verdictOf(new DirectoryLabel(SELF, GENERATION, known), List.of(answer(2, OWN, GENERATION, OWN)),
         OptionalLong.empty()).kind()).isEqualTo(UNCONFIRMED);
   }
 
@@ -111,8 +112,8 @@ class DiskVerdictTest {
   void theEntryOfThePresentProcessIsNoLaterLife() {
     var answers = List.of(answer(2, OWN, 6, OWN), answer(3, OWN, 6, OWN));
     var present = entries(6).getFirst();
-    assertThat(DiskVerdict.of(label(OWN).runningAs(present), answers, OptionalLong.empty()).kind()).isEqualTo(LATEST);
-    assertThat(DiskVerdict.of(label(OWN).runningAs(present.inLife(1)), answers, OptionalLong.empty()).kind())
+    assertThat(verdictOf(label(OWN).runningAs(present), answers, OptionalLong.empty()).kind()).isEqualTo(LATEST);
+    assertThat(verdictOf(label(OWN).runningAs(present.inLife(1)), answers, OptionalLong.empty()).kind())
         .isEqualTo(FORMER_DISK);
   }
 
@@ -128,7 +129,7 @@ class DiskVerdictTest {
   }
 
   private static DiskVerdict verdict(Disk own, State... answers) {
-    return DiskVerdict.of(label(own), List.of(answers), OptionalLong.empty());
+    return verdictOf(label(own), List.of(answers), OptionalLong.empty());
   }
 
   private static DirectoryLabel label(Disk own) {
@@ -149,5 +150,12 @@ class DiskVerdictTest {
   private static List<Member> entries(long generation) {
     return IntStream.rangeClosed(1, 3).mapToObj(id -> Member.founding(new NodeId(id), "n", generation, "host", 1, 1, "",
         "", 1).withStanding(MemberState.NORMAL, 1, id - 1)).toList();
+  }
+
+  /** With the latest ring among the answers. */
+  private static DiskVerdict verdictOf(DirectoryLabel own, List<State> answers, OptionalLong laterLife) {
+    var ring = answers.stream().flatMap(answer -> answer.topology().stream())
+        .max(Comparator.comparingLong(Topology::epoch)).map(latest -> Ring.of(latest, Ring.empty()));
+    return DiskVerdict.of(own, answers, laterLife, ring.orElse(Ring.empty()));
   }
 }
