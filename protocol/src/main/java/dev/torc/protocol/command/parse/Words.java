@@ -30,9 +30,7 @@ public final class Words {
   /** In the range of a C {@code int}. */
   public static int integer32(Bytes word) {
     long number = integer(word);
-    if (number != (int) number) {
-      throw new RefusedException(Errors.INT_RANGE);
-    }
+    refuseIf(number != (int) number, Errors.INT_RANGE);
     return (int) number;
   }
 
@@ -129,9 +127,7 @@ public final class Words {
   /** The word must be empty, or consist of visible ASCII characters. */
   public static Bytes visible(Bytes word, String error) {
     for (int i = 0; i < word.size(); i++) {
-      if (word.at(i) < '!' || word.at(i) > '~') {
-        throw new RefusedException(error);
-      }
+      refuseIf(word.at(i) < '!' || word.at(i) > '~', error);
     }
     return word;
   }

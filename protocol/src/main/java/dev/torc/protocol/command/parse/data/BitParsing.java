@@ -36,9 +36,7 @@ public final class BitParsing {
   public static Command setBit(List<Bytes> words) {
     long offset = offset(words.get(2), 0);
     long bit = Words.integer(words.get(3), Errors.BIT_VALUE);
-    if (bit != 0 && bit != 1) {
-      throw new RefusedException(Errors.BIT_VALUE);
-    }
+    Words.refuseIf(bit != 0 && bit != 1, Errors.BIT_VALUE);
     var step = new Step(Kind.SET, new BitField(false, 1, offset), bit, Overflow.WRAP);
     return new SetBitFields(words.get(1), List.of(step), true);
   }
@@ -48,9 +46,7 @@ public final class BitParsing {
       if (words.size() == 2) {
         return new BitCount(words.get(1), BitRange.ALL);
       }
-      if (words.size() != 4 && words.size() != 5) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(words.size() != 4 && words.size() != 5, Errors.SYNTAX);
       long start = Words.integer(words.get(2));
       long end = Words.integer(words.get(3));
       boolean empty = start < 0 && end < 0 && start > end;
@@ -60,13 +56,9 @@ public final class BitParsing {
 
   public static Command bitPos(List<Bytes> words) {
     long bit = Words.integer(words.get(2));
-    if (bit != 0 && bit != 1) {
-      throw new RefusedException(Errors.BIT_ARGUMENT);
-    }
+    Words.refuseIf(bit != 0 && bit != 1, Errors.BIT_ARGUMENT);
     return Words.forExisting(words, RespValue.integer(-bit), () -> {
-      if (words.size() > 6) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(words.size() > 6, Errors.SYNTAX);
       long start = words.size() > 3 ? Words.integer(words.get(3)) : 0;
       boolean inBits = isInBits(words, 5);
       long end = words.size() > 4 ? Words.integer(words.get(4)) : -1;
@@ -81,9 +73,7 @@ public final class BitParsing {
   public static Command bitOp(List<Bytes> words) {
     for (var operation : Operation.values()) {
       if (words.get(1).isWord(operation.name())) {
-        if (operation == Operation.NOT && words.size() != 4) {
-          throw new RefusedException(Errors.BIT_NOT);
-        }
+        Words.refuseIf(operation == Operation.NOT && words.size() != 4, Errors.BIT_NOT);
         return new DataCommand.BitOp(operation, words.get(2), Words.from(words, 3));
       }
     }
@@ -99,9 +89,7 @@ public final class BitParsing {
 
   public static Command readBitField(List<Bytes> words) {
     var steps = steps(words);
-    if (steps.stream().anyMatch(Step::writes)) {
-      throw new RefusedException(Errors.BITFIELD_READ_ONLY);
-    }
+    Words.refuseIf(steps.stream().anyMatch(Step::writes), Errors.BITFIELD_READ_ONLY);
     return new GetBitFields(words.get(1), steps);
   }
 
@@ -152,9 +140,7 @@ public final class BitParsing {
     long bits = signed || type.size() > 1 && type.at(0) == 'u'
         ? Decimal.parse(type.slice(1, type.size())).orElse(0)
         : 0;
-    if (bits < 1 || bits > (signed ? 64 : 63)) {
-      throw new RefusedException(Errors.BITFIELD_TYPE);
-    }
+    Words.refuseIf(bits < 1 || bits > (signed ? 64 : 63), Errors.BITFIELD_TYPE);
     return new BitField(signed, (int) bits, offset(offset, (int) bits));
   }
 
@@ -162,9 +148,7 @@ public final class BitParsing {
   private static long offset(Bytes word, int bits) {
     boolean counted = bits > 0 && word.size() > 0 && word.at(0) == '#';
     long number = Words.integer(counted ? word.slice(1, word.size()) : word, Errors.BIT_OFFSET);
-    if (number < 0 || number >= OFFSETS || counted && number * bits >= OFFSETS) {
-      throw new RefusedException(Errors.BIT_OFFSET);
-    }
+    Words.refuseIf(number < 0 || number >= OFFSETS || counted && number * bits >= OFFSETS, Errors.BIT_OFFSET);
     return counted ? number * bits : number;
   }
 
@@ -179,17 +163,13 @@ public final class BitParsing {
         case "IDX" -> indexes = true;
         case "WITHMATCHLEN" -> sizes = true;
         case "MINMATCHLEN" -> {
-          if (++i == words.size()) {
-            throw Words.syntax();
-          }
+          Words.refuseIf(++i == words.size(), Errors.SYNTAX);
           least = Words.integer(words.get(i));
         }
         default -> throw Words.syntax();
       }
     }
-    if (length && indexes) {
-      throw new RefusedException(Errors.LCS_FORM);
-    }
+    Words.refuseIf(length && indexes, Errors.LCS_FORM);
     var form = indexes
         ? DataCommand.Lcs.Form.INDEXES
         : length ? DataCommand.Lcs.Form.LENGTH : DataCommand.Lcs.Form.TEXT;

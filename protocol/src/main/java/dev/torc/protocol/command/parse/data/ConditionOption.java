@@ -60,9 +60,7 @@ final class ConditionOption {
   }
 
   private static Condition checked(Condition.Kind kind, Bytes operand) {
-    if (kind.comparesDigests() && !Condition.isDigest(operand)) {
-      throw new RefusedException(Errors.NOT_A_DIGEST);
-    }
+    Words.refuseIf(kind.comparesDigests() && !Condition.isDigest(operand), Errors.NOT_A_DIGEST);
     return new Condition(kind, operand);
   }
 }

@@ -2,7 +2,6 @@ package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.error.Errors;
-import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import java.util.List;
 
@@ -18,12 +17,8 @@ final class CountedKeys {
   /** @param tooMany the error if the count is greater than the number of words */
   static int end(List<Bytes> words, int countAt, String tooMany) {
     long count = Words.integer(words.get(countAt), Errors.NO_KEYS);
-    if (count < 1) {
-      throw new RefusedException(Errors.NO_KEYS);
-    }
-    if (count > words.size() - countAt - 1) {
-      throw new RefusedException(tooMany);
-    }
+    Words.refuseIf(count < 1, Errors.NO_KEYS);
+    Words.refuseIf(count > words.size() - countAt - 1, tooMany);
     return countAt + 1 + (int) count;
   }
 
@@ -31,13 +26,9 @@ final class CountedKeys {
   static long limit(List<Bytes> words, int first) {
     long limit = 0;
     for (int i = first; i < words.size(); i += 2) {
-      if (!Words.isOption(words, i, "LIMIT")) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(!Words.isOption(words, i, "LIMIT"), Errors.SYNTAX);
       limit = Words.integer(words.get(i + 1), Errors.LIMIT_NEGATIVE);
-      if (limit < 0) {
-        throw new RefusedException(Errors.LIMIT_NEGATIVE);
-      }
+      Words.refuseIf(limit < 0, Errors.LIMIT_NEGATIVE);
     }
     return limit;
   }

@@ -21,16 +21,10 @@ record DrawOption(Optional<Draw> draw, boolean isDetailed) {
       return new DrawOption(Optional.empty(), false);
     }
     long count = Words.integer(words.get(2));
-    if (count == Long.MIN_VALUE) {
-      throw new RefusedException(Errors.LONG_RANGE);
-    }
+    Words.refuseIf(count == Long.MIN_VALUE, Errors.LONG_RANGE);
     boolean isDetailed = words.size() > 3;
-    if (words.size() > 4 || isDetailed && !words.get(3).isWord(details)) {
-      throw Words.syntax();
-    }
-    if (isDetailed && Math.abs(count) > Long.MAX_VALUE / 2) {
-      throw new RefusedException(Errors.OUT_OF_RANGE);
-    }
+    Words.refuseIf(words.size() > 4 || isDetailed && !words.get(3).isWord(details), Errors.SYNTAX);
+    Words.refuseIf(isDetailed && Math.abs(count) > Long.MAX_VALUE / 2, Errors.OUT_OF_RANGE);
     return new DrawOption(Optional.of(draw(words.get(2), count)), isDetailed);
   }
 

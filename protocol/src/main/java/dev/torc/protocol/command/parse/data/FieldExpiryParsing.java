@@ -54,16 +54,10 @@ public final class FieldExpiryParsing {
   /** A command without options: {@code HTTL key FIELDS numfields field [field ...]}. */
   private static Parsing listed(BiFunction<Bytes, List<Bytes>, Command> command) {
     return words -> Words.forType(words, ValueType.HASH, () -> {
-      if (!words.get(2).isWord("FIELDS")) {
-        throw new RefusedException(Errors.FIELDS_POSITION);
-      }
+      Words.refuseIf(!words.get(2).isWord("FIELDS"), Errors.FIELDS_POSITION);
       long count = Words.integer(words.get(3), Errors.FIELD_COUNT);
-      if (count < 1) {
-        throw new RefusedException(Errors.FIELD_COUNT);
-      }
-      if (count != words.size() - 4) {
-        throw new RefusedException(Errors.FIELD_COUNT_DIFFERS);
-      }
+      Words.refuseIf(count < 1, Errors.FIELD_COUNT);
+      Words.refuseIf(count != words.size() - 4, Errors.FIELD_COUNT_DIFFERS);
       return command.apply(words.get(1), Words.from(words, 4));
     });
   }
@@ -77,12 +71,8 @@ public final class FieldExpiryParsing {
       for (int i = 3; i < words.size();) {
         i += parsing.expireOption(i);
       }
-      if (parsing.fields.isEmpty()) {
-        throw new RefusedException(Errors.FIELDS_MISSING);
-      }
-      if (parsing.hasManyRules) {
-        throw new RefusedException(Errors.FIELD_EXPIRY_RULES);
-      }
+      Words.refuseIf(parsing.fields.isEmpty(), Errors.FIELDS_MISSING);
+      Words.refuseIf(parsing.hasManyRules, Errors.FIELD_EXPIRY_RULES);
       return new HashCommand.Expire(words.get(1), expiry, parsing.expireRule, parsing.fields);
     });
   }
@@ -90,9 +80,7 @@ public final class FieldExpiryParsing {
   private int expireOption(int at) {
     var word = words.get(at);
     if (word.isWord("FIELDS")) {
-      if (fields.isEmpty() && at + 2 >= words.size()) {
-        throw new RefusedException(Errors.FIELDS_ALONE);
-      }
+      Words.refuseIf(fields.isEmpty() && at + 2 >= words.size(), Errors.FIELDS_ALONE);
       return takeFields(at, 1, Errors.FIELD_COUNT_ZERO);
     }
     var rule = switch (word.size() == 2 ? word.text().toUpperCase(Locale.ROOT) : "") {
@@ -131,18 +119,14 @@ public final class FieldExpiryParsing {
       if (words.get(i).isWord("FIELDS")) {
         i += takeFields(i, step, Errors.FIELD_COUNT_INVALID);
       } else if (step == 2 && (words.get(i).isWord("FNX") || words.get(i).isWord("FXX"))) {
-        if (fieldRule != FieldRule.ALWAYS) {
-          throw new RefusedException(Errors.FIELD_RULES);
-        }
+        Words.refuseIf(fieldRule != FieldRule.ALWAYS, Errors.FIELD_RULES);
         fieldRule = words.get(i).isWord("FNX") ? FieldRule.FNX : FieldRule.FXX;
         i++;
       } else {
         i += takeExpiry(i, instead, meaning);
       }
     }
-    if (fields.isEmpty()) {
-      throw new RefusedException(Errors.FIELDS_MISSING);
-    }
+    Words.refuseIf(fields.isEmpty(), Errors.FIELDS_MISSING);
   }
 
   private int takeExpiry(int at, String instead, Expiry meaning) {
@@ -158,28 +142,20 @@ public final class FieldExpiryParsing {
       expiry = Optional.of(meaning);
       return 1;
     }
-    if (at + 1 == words.size()) {
-      throw new RefusedException(Errors.FIELD_EXPIRY_MISSING);
-    }
+    Words.refuseIf(at + 1 == words.size(), Errors.FIELD_EXPIRY_MISSING);
     expiry = Optional.of(time(unit.get(), words.get(at + 1)));
     return 2;
   }
 
   /** The number of words from FIELDS to the last field. */
   private int takeFields(int at, int step, String countError) {
-    if (!fields.isEmpty()) {
-      throw new RefusedException(Errors.FIELDS_TWICE);
-    }
+    Words.refuseIf(!fields.isEmpty(), Errors.FIELDS_TWICE);
     if (at + 1 == words.size()) {
       throw new RefusedException(Errors.wrongArity(command));
     }
     long count = Words.integer(words.get(at + 1), countError);
-    if (count < 1 || count > Integer.MAX_VALUE) {
-      throw new RefusedException(countError);
-    }
-    if (count * step > words.size() - at - 2) {
-      throw new RefusedException(Errors.TOO_FEW_FIELDS);
-    }
+    Words.refuseIf(count < 1 || count > Integer.MAX_VALUE, countError);
+    Words.refuseIf(count * step > words.size() - at - 2, Errors.TOO_FEW_FIELDS);
     int size = (int) count * step;
     fields = List.copyOf(words.subList(at + 2, at + 2 + size));
     return 2 + size;
@@ -187,9 +163,7 @@ public final class FieldExpiryParsing {
 
   private Expiry time(String unit, Bytes amount) {
     long number = Words.integer(amount);
-    if (number < 0) {
-      throw new RefusedException(Errors.FIELD_EXPIRY_NEGATIVE);
-    }
+    Words.refuseIf(number < 0, Errors.FIELD_EXPIRY_NEGATIVE);
     boolean seconds = unit.startsWith("E");
     if (number > (seconds ? LATEST_MILLIS / 1000 : LATEST_MILLIS)) {
       throw new RefusedException(Errors.invalidExpireTime(command));

@@ -64,9 +64,7 @@ public final class KeyParsing {
   }
 
   private static boolean isAsync(List<Bytes> words) {
-    if (words.size() > 2) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 2, Errors.SYNTAX);
     return words.size() == 2 && Words.either(words.get(1), "ASYNC", "SYNC");
   }
 
@@ -76,29 +74,21 @@ public final class KeyParsing {
 
   public static Command waitAof(List<Bytes> words) {
     long local = Words.integer(words.get(1));
-    if (local != 0 && local != 1) {
-      throw new RefusedException(Errors.NOT_ZERO_OR_ONE);
-    }
+    Words.refuseIf(local != 0 && local != 1, Errors.NOT_ZERO_OR_ONE);
     long replicas = Words.integer(words.get(2), Errors.NOT_POSITIVE);
-    if (replicas < 0) {
-      throw new RefusedException(Errors.NOT_POSITIVE);
-    }
+    Words.refuseIf(replicas < 0, Errors.NOT_POSITIVE);
     return new KeyspaceCommand.WaitAof(local == 1, replicas, timeout(words.get(3)));
   }
 
   public static long timeout(Bytes word) {
     long timeoutMillis = Words.integer(word, Errors.TIMEOUT_NOT_AN_INTEGER);
-    if (timeoutMillis < 0) {
-      throw new RefusedException(Errors.TIMEOUT_NEGATIVE);
-    }
+    Words.refuseIf(timeoutMillis < 0, Errors.TIMEOUT_NEGATIVE);
     return timeoutMillis;
   }
 
   public static Command memoryUsage(List<Bytes> words) {
     for (int i = 3; i < words.size(); i += 2) {
-      if (!Words.isOption(words, i, "SAMPLES") || Words.integer(words.get(i + 1)) < 0) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(!Words.isOption(words, i, "SAMPLES") || Words.integer(words.get(i + 1)) < 0, Errors.SYNTAX);
     }
     return new DataCommand.MemoryUsage(words.get(2));
   }
@@ -107,9 +97,7 @@ public final class KeyParsing {
   static long cursor(Bytes word) {
     boolean signed = word.size() > 0 && (word.at(0) == '-' || word.at(0) == '+');
     for (int i = signed ? 1 : 0; i < word.size(); i++) {
-      if (word.at(i) < '0' || word.at(i) > '9') {
-        throw new RefusedException(Errors.INVALID_CURSOR);
-      }
+      Words.refuseIf(word.at(i) < '0' || word.at(i) > '9', Errors.INVALID_CURSOR);
     }
     if (word.size() == 0) {
       return 0;

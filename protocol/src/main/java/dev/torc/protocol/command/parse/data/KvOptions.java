@@ -87,9 +87,7 @@ public final class KvOptions {
   private void take(Option option, Bytes word) {
     switch (option) {
       case LEVEL, R, W -> {
-        if (levelBy != null && levelBy != option) {
-          throw Words.syntax();
-        }
+        Words.refuseIf(levelBy != null && levelBy != option, Errors.SYNTAX);
         levelBy = option;
         level = option == Option.LEVEL
             ? level(word, write)
@@ -110,9 +108,7 @@ public final class KvOptions {
     } catch (IllegalArgumentException e) {
       throw new RefusedException(Errors.noLevel(e.getMessage()));
     }
-    if (!write && level.equals(Level.ANY)) {
-      throw new RefusedException(Errors.ANY_IS_FOR_WRITES);
-    }
+    Words.refuseIf(!write && level.equals(Level.ANY), Errors.ANY_IS_FOR_WRITES);
     // Without this check a connection would accept a count above the maximum N, and each later command would fail.
     if (level instanceof Level.Count(var count) && count > MOST_REPLICAS) {
       throw new RefusedException(Errors.notAllowed("level", word, "1 to " + MOST_REPLICAS));

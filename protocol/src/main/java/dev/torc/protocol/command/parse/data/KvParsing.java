@@ -36,9 +36,7 @@ public final class KvParsing {
     var options = KvOptions.read(words, 3, expiry, Option.FIELD, Option.CONTEXT, Option.LEVEL, Option.W,
         Option.TIMEOUT);
     var expires = expiry.expiry("kv.set").orElse(Expiry.NONE);
-    if (options.field().isPresent() && expires instanceof Expiry.KeepTtl) {
-      throw new RefusedException(Errors.FIELD_WITH_KEEPTTL);
-    }
+    Words.refuseIf(options.field().isPresent() && expires instanceof Expiry.KeepTtl, Errors.FIELD_WITH_KEEPTTL);
     return new KvCommand.Set(words.get(1), words.get(2), options.field(), options.context(), expires,
         options.writeTerms());
   }
@@ -68,12 +66,8 @@ public final class KvParsing {
   /** Parses numkeys. It must not exceed the number of words that follow. */
   private static int count(List<Bytes> words, int wordsPerKey) {
     long count = Decimal.parse(words.get(1)).orElse(0);
-    if (count < 1) {
-      throw new RefusedException(Errors.NO_KEYS);
-    }
-    if (count > (words.size() - 2) / wordsPerKey) {
-      throw new RefusedException(Errors.TOO_MANY_KEYS);
-    }
+    Words.refuseIf(count < 1, Errors.NO_KEYS);
+    Words.refuseIf(count > (words.size() - 2) / wordsPerKey, Errors.TOO_MANY_KEYS);
     return (int) count;
   }
 
@@ -83,9 +77,7 @@ public final class KvParsing {
       throw new RefusedException(Errors.notAllowed("id", id, "1 to " + MOST_ID_BYTES + " bytes"));
     }
     boolean hasUntil = words.get(4).isWord("UNTIL");
-    if (hasUntil && words.size() < 7) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(hasUntil && words.size() < 7, Errors.SYNTAX);
     return new KvCommand.Once(id, Words.between("deadline", words.get(2), 1, Long.MAX_VALUE),
         Words.between("attempt", words.get(3), 1, Integer.MAX_VALUE),
         hasUntil ? OptionalLong.of(Words.between("UNTIL", words.get(5), 1, Long.MAX_VALUE)) : OptionalLong.empty(),
@@ -93,9 +85,7 @@ public final class KvParsing {
   }
 
   public static Command ring(List<Bytes> words) {
-    if (words.size() > 2) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 2, Errors.SYNTAX);
     return new KvCommand.ShowRing(words.size() == 2 ? words.get(1) : Bytes.EMPTY);
   }
 

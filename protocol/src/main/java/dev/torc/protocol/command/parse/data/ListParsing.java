@@ -81,12 +81,8 @@ public final class ListParsing {
 
   private static long rank(Bytes word) {
     long rank = Words.integer(word);
-    if (rank == Long.MIN_VALUE) {
-      throw new RefusedException(Errors.LONG_RANGE);
-    }
-    if (rank == 0) {
-      throw new RefusedException(Errors.RANK_ZERO);
-    }
+    Words.refuseIf(rank == Long.MIN_VALUE, Errors.LONG_RANGE);
+    Words.refuseIf(rank == 0, Errors.RANK_ZERO);
     return rank;
   }
 

@@ -81,12 +81,8 @@ public final class MemberRangeParsing {
       i += option(i);
     }
     var chosen = bounds.orElse(Bounds.INDEX);
-    if (count != ALL && chosen == Bounds.INDEX) {
-      throw new RefusedException(Errors.LIMIT_BY_INDEX);
-    }
-    if (withScores && chosen == Bounds.LEX) {
-      throw new RefusedException(Errors.SCORES_BY_LEX);
-    }
+    Words.refuseIf(count != ALL && chosen == Bounds.INDEX, Errors.LIMIT_BY_INDEX);
+    Words.refuseIf(withScores && chosen == Bounds.LEX, Errors.SCORES_BY_LEX);
     boolean reversed = isReversed.orElse(false);
     boolean isMaxFirst = reversed && chosen != Bounds.INDEX;
     var min = words.get(isMaxFirst ? first + 1 : first);
@@ -141,9 +137,7 @@ public final class MemberRangeParsing {
     if (bound.isWord("+")) {
       return LexBound.GREATEST;
     }
-    if (bound.size() == 0 || bound.at(0) != '(' && bound.at(0) != '[') {
-      throw new RefusedException(Errors.LEX_BOUND);
-    }
+    Words.refuseIf(bound.size() == 0 || bound.at(0) != '(' && bound.at(0) != '[', Errors.LEX_BOUND);
     return new LexBound.At(bound.slice(1, bound.size()), bound.at(0) == '(');
   }
 }

@@ -26,12 +26,8 @@ final class PopOptions {
     }
     var millis = FloatText.parse(word).orElseThrow(() -> new RefusedException(Errors.TIMEOUT_NOT_A_FLOAT))
         .movePointRight(3).setScale(0, RoundingMode.CEILING);
-    if (millis.signum() < 0) {
-      throw new RefusedException(Errors.TIMEOUT_NEGATIVE);
-    }
-    if (millis.compareTo(LONGEST_MILLIS) > 0) {
-      throw new RefusedException(Errors.TIMEOUT_RANGE);
-    }
+    Words.refuseIf(millis.signum() < 0, Errors.TIMEOUT_NEGATIVE);
+    Words.refuseIf(millis.compareTo(LONGEST_MILLIS) > 0, Errors.TIMEOUT_RANGE);
     return millis.longValueExact();
   }
 
@@ -43,9 +39,7 @@ final class PopOptions {
   /** At least 0. */
   static long notNegative(Bytes word, String error) {
     long number = Words.integer(word, error);
-    if (number < 0) {
-      throw new RefusedException(error);
-    }
+    Words.refuseIf(number < 0, error);
     return number;
   }
 
@@ -54,16 +48,10 @@ final class PopOptions {
     if (at == words.size()) {
       return 1;
     }
-    if (!Words.isOption(words, at, "COUNT")) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(!Words.isOption(words, at, "COUNT"), Errors.SYNTAX);
     long count = Words.integer(words.get(at + 1), Errors.COUNT_ZERO);
-    if (count < 1) {
-      throw new RefusedException(Errors.COUNT_ZERO);
-    }
-    if (at + 2 < words.size()) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(count < 1, Errors.COUNT_ZERO);
+    Words.refuseIf(at + 2 < words.size(), Errors.SYNTAX);
     return count;
   }
 
@@ -81,9 +69,7 @@ final class PopOptions {
     int countAt = blocks ? 2 : 1;
     return words -> {
       int behind = CountedKeys.end(words, countAt, Errors.SYNTAX);
-      if (behind == words.size()) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(behind == words.size(), Errors.SYNTAX);
       return command.of(List.copyOf(words.subList(countAt + 1, behind)), end.apply(words.get(behind)),
           countOption(words, behind + 1), blocks ? OptionalLong.of(timeoutMillis(words.get(1))) : OptionalLong.empty());
     };

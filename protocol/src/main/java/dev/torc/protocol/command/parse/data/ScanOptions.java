@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
@@ -30,9 +31,7 @@ final class ScanOptions {
         pattern = glob.matchesAll() ? Optional.empty() : Optional.of(glob);
       } else if (Words.isOption(words, i, "COUNT")) {
         count = Words.integer(words.get(i + 1));
-        if (count < 1) {
-          throw Words.syntax();
-        }
+        Words.refuseIf(count < 1, Errors.SYNTAX);
       } else if (more.equals("TYPE") && Words.isOption(words, i, more)) {
         type = Optional.of(Words.lower(words.get(i + 1)));
       } else if (more.equals("NOVALUES") && words.get(i).isWord(more)) {

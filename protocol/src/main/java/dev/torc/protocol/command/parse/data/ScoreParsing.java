@@ -42,13 +42,9 @@ public final class ScoreParsing {
       first++;
     }
     int rest = words.size() - first;
-    if (rest == 0 || rest % 2 == 1) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(rest == 0 || rest % 2 == 1, Errors.SYNTAX);
     var rule = options.rule();
-    if (options.increments && rest > 2) {
-      throw new RefusedException(Errors.INCR_ONE);
-    }
+    Words.refuseIf(options.increments && rest > 2, Errors.INCR_ONE);
     var members = new ArrayList<ScoredMember>(rest / 2);
     for (int i = first; i < words.size(); i += 2) {
       members.add(new ScoredMember(words.get(i + 1), score(words.get(i))));
@@ -75,12 +71,8 @@ public final class ScoreParsing {
   }
 
   private ScoreRule rule() {
-    if (nx && xx) {
-      throw new RefusedException(Errors.NX_AND_XX);
-    }
-    if (nx && (gt || lt) || gt && lt) {
-      throw new RefusedException(Errors.SCORE_RULES);
-    }
+    Words.refuseIf(nx && xx, Errors.NX_AND_XX);
+    Words.refuseIf(nx && (gt || lt) || gt && lt, Errors.SCORE_RULES);
     return new ScoreRule(nx, xx, gt, lt);
   }
 

@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.SetCommand;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Words;
 import java.util.List;
 
@@ -17,16 +18,12 @@ public final class SetMemberParsing {
   }
 
   public static Command randomMember(List<Bytes> words) {
-    if (words.size() > 3) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 3, Errors.SYNTAX);
     return new SetCommand.RandomMember(words.get(1), DrawOption.of(words, "").draw());
   }
 
   public static Command pop(List<Bytes> words) {
-    if (words.size() > 3) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 3, Errors.SYNTAX);
     return new SetCommand.Pop(words.get(1), PopOptions.count(words));
   }
 

@@ -57,9 +57,7 @@ public final class SetParsing {
     if (taken == 0) {
       taken = expiry.take(words, at);
     }
-    if (taken == 0) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(taken == 0, Errors.SYNTAX);
     return taken;
   }
 
@@ -110,9 +108,7 @@ public final class SetParsing {
   private static ExpiryOption expiryFrom(List<Bytes> words, int first, ExpiryOption option) {
     for (int i = first; i < words.size();) {
       int taken = option.take(words, i);
-      if (taken == 0) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(taken == 0, Errors.SYNTAX);
       i += taken;
     }
     return option;

@@ -30,9 +30,7 @@ public final class SortedSetParsing {
       if (words.size() > 4) {
         throw new RefusedException(Errors.wrongArity(name));
       }
-      if (words.size() == 4 && !words.get(3).isWord("WITHSCORE")) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(words.size() == 4 && !words.get(3).isWord("WITHSCORE"), Errors.SYNTAX);
       return new SortedSetCommand.Rank(words.get(1), words.get(2), name.equals("zrevrank"), words.size() == 4);
     };
   }
@@ -54,9 +52,7 @@ public final class SortedSetParsing {
 
   public static Parsing pop(End end) {
     return words -> {
-      if (words.size() > 3) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(words.size() > 3, Errors.SYNTAX);
       return new SortedSetCommand.Pop(words.get(1), end, PopOptions.count(words));
     };
   }

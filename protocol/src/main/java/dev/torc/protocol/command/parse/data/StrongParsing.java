@@ -35,9 +35,7 @@ public final class StrongParsing {
 
   public static Command decrBy(List<Bytes> words) {
     long by = Words.integer(words.get(2));
-    if (by == Long.MIN_VALUE) {
-      throw new RefusedException(Errors.DECREMENT_OVERFLOW);
-    }
+    Words.refuseIf(by == Long.MIN_VALUE, Errors.DECREMENT_OVERFLOW);
     return new Add(words.get(1), -by);
   }
 
@@ -49,9 +47,7 @@ public final class StrongParsing {
 
   public static Command setRange(List<Bytes> words) {
     long offset = Words.integer(words.get(2));
-    if (offset < 0) {
-      throw new RefusedException(Errors.OFFSET);
-    }
+    Words.refuseIf(offset < 0, Errors.OFFSET);
     return new SetRange(words.get(1), offset, words.get(3));
   }
 
@@ -103,12 +99,8 @@ public final class StrongParsing {
         default -> throw new RefusedException(Errors.unsupportedOption(word));
       }
     }
-    if (nx && (xx || gt || lt)) {
-      throw new RefusedException(Errors.NX_ALONE);
-    }
-    if (gt && lt) {
-      throw new RefusedException(Errors.GT_AND_LT);
-    }
+    Words.refuseIf(nx && (xx || gt || lt), Errors.NX_ALONE);
+    Words.refuseIf(gt && lt, Errors.GT_AND_LT);
     return new ExpireRule(nx, xx, gt, lt);
   }
 
@@ -125,9 +117,7 @@ public final class StrongParsing {
         throw Words.syntax();
       }
     }
-    if (database.isEmpty() && words.get(1).equals(words.get(2))) {
-      throw new RefusedException(Errors.SAME_OBJECT);
-    }
+    Words.refuseIf(database.isEmpty() && words.get(1).equals(words.get(2)), Errors.SAME_OBJECT);
     return new Copy(words.get(1), words.get(2), database, replace);
   }
 
@@ -137,9 +127,7 @@ public final class StrongParsing {
 
   private static int database(Bytes word) {
     int database = Words.integer32(word);
-    if (database < 0 || database >= KeyspaceCommand.DATABASES) {
-      throw new RefusedException(Errors.DB_INDEX);
-    }
+    Words.refuseIf(database < 0 || database >= KeyspaceCommand.DATABASES, Errors.DB_INDEX);
     return database;
   }
 
@@ -152,9 +140,7 @@ public final class StrongParsing {
     long ttl = 0;
     try {
       ttl = Words.integer(words.get(2));
-      if (ttl < 0 || ttl > ExpiryOption.LONGEST_MILLIS) {
-        throw new RefusedException(Errors.RESTORE_TTL);
-      }
+      Words.refuseIf(ttl < 0 || ttl > ExpiryOption.LONGEST_MILLIS, Errors.RESTORE_TTL);
     } catch (RefusedException refused) {
       if (options.replace) {
         throw refused;

@@ -26,9 +26,7 @@ public final class AclParsing {
 
   public static Command generatePassword(List<Bytes> words) {
     long bits = optional(words).map(Words::integer).orElse(USUAL_BITS);
-    if (bits < 1 || bits > MOST_BITS) {
-      throw new RefusedException(Errors.PASSWORD_BITS);
-    }
+    Words.refuseIf(bits < 1 || bits > MOST_BITS, Errors.PASSWORD_BITS);
     return new AclCommand.GenPass((int) bits);
   }
 
@@ -57,9 +55,7 @@ public final class AclParsing {
     }
     var name = words.get(2);
     for (int i = 0; i < name.size(); i++) {
-      if (Words.isSpace(name.at(i)) || name.at(i) == 0) {
-        throw new RefusedException(Errors.USER_NAME);
-      }
+      Words.refuseIf(Words.isSpace(name.at(i)) || name.at(i) == 0, Errors.USER_NAME);
     }
     return new AclCommand.SetUser(name, Words.from(words, 3));
   }

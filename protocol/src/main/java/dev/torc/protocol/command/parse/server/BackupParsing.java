@@ -3,6 +3,7 @@ package dev.torc.protocol.command.parse.server;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.RefusedException;
+import dev.torc.protocol.command.parse.Words;
 import java.util.List;
 
 /** The name and the target in KV.BACKUP. */
@@ -32,9 +33,7 @@ public final class BackupParsing {
 
   /** The word after the name; empty if there is none. */
   public static String id(List<Bytes> words) {
-    if (words.size() > 4) {
-      throw new RefusedException(Errors.SYNTAX);
-    }
+    Words.refuseIf(words.size() > 4, Errors.SYNTAX);
     if (words.size() == 4 && !isName(words.get(3).text())) {
       throw new RefusedException(Errors.notAllowed("id", words.get(3), ALLOWED));
     }

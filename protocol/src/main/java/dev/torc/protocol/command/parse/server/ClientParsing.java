@@ -43,9 +43,7 @@ public final class ClientParsing {
     if (words.size() == 4 && words.get(2).isWord("TYPE")) {
       return new ConnectionCommand.ClientList(Optional.of(type(words.get(3))), List.of());
     }
-    if (words.size() < 4 || !words.get(2).isWord("ID")) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() < 4 || !words.get(2).isWord("ID"), Errors.SYNTAX);
     var ids = new ArrayList<Long>();
     for (int i = 3; i < words.size(); i++) {
       ids.add(Words.integer(words.get(i), Errors.CLIENT_ID));
@@ -66,9 +64,7 @@ public final class ClientParsing {
       throw new RefusedException(Errors.subcommandArity("client", words.get(1)));
     }
     boolean withError = words.size() == 4 && words.get(3).isWord("ERROR");
-    if (words.size() == 4 && !withError && !words.get(3).isWord("TIMEOUT")) {
-      throw new RefusedException(Errors.UNBLOCK_REASON);
-    }
+    Words.refuseIf(words.size() == 4 && !withError && !words.get(3).isWord("TIMEOUT"), Errors.UNBLOCK_REASON);
     return new ConnectionCommand.ClientUnblock(Words.integer(words.get(2)), withError);
   }
 
@@ -77,9 +73,7 @@ public final class ClientParsing {
       throw new RefusedException(Errors.subcommandArity("client", words.get(1)));
     }
     boolean all = words.size() == 3 || words.get(3).isWord("ALL");
-    if (!all && !words.get(3).isWord("WRITE")) {
-      throw new RefusedException(Errors.PAUSE_MODE);
-    }
+    Words.refuseIf(!all && !words.get(3).isWord("WRITE"), Errors.PAUSE_MODE);
     return new ConnectionCommand.ClientPause(KeyParsing.timeout(words.get(2)), all);
   }
 
@@ -148,9 +142,7 @@ public final class ClientParsing {
 
     KillFilters(List<Bytes> words) {
       for (int i = 2; i < words.size(); i += 2) {
-        if (i + 1 == words.size()) {
-          throw Words.syntax();
-        }
+        Words.refuseIf(i + 1 == words.size(), Errors.SYNTAX);
         read(words.get(i).text().toUpperCase(Locale.ROOT), words.get(i + 1));
       }
     }
@@ -171,9 +163,7 @@ public final class ClientParsing {
 
     private static long positive(Bytes word, String notAnInteger, String tooSmall) {
       long number = Words.integer(word, notAnInteger);
-      if (number < 1) {
-        throw new RefusedException(tooSmall);
-      }
+      Words.refuseIf(number < 1, tooSmall);
       return number;
     }
 

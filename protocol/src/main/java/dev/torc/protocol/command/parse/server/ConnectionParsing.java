@@ -25,9 +25,7 @@ public final class ConnectionParsing {
   }
 
   public static Command auth(List<Bytes> words) {
-    if (words.size() > 3) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 3, Errors.SYNTAX);
     return words.size() == 3 ? new Auth(words.get(1), words.get(2), true) : new Auth(DEFAULT_USER, words.get(1), false);
   }
 

@@ -46,9 +46,7 @@ public final class FunctionParsing {
       if (!withCode && word.isWord("WITHCODE")) {
         withCode = true;
       } else if (name.isEmpty() && word.isWord("LIBRARYNAME")) {
-        if (++i == words.size()) {
-          throw new RefusedException(Errors.FUNCTION_LIST_NAME);
-        }
+        Words.refuseIf(++i == words.size(), Errors.FUNCTION_LIST_NAME);
         name = Optional.of(new Glob(words.get(i)));
       } else {
         throw new RefusedException(Errors.functionOption("Unknown argument ", word));

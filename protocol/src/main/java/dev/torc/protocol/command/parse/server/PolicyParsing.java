@@ -35,9 +35,7 @@ public final class PolicyParsing {
     var prefix = prefix(words);
     var policy = new PolicyParsing();
     for (int i = 3; i < words.size(); i += 2) {
-      if (i + 1 == words.size()) {
-        throw Words.syntax();
-      }
+      Words.refuseIf(i + 1 == words.size(), Errors.SYNTAX);
       policy.take(words.get(i), words.get(i + 1));
     }
     return new PolicySet(prefix, policy.conflict, policy.read, policy.write, policy.replicas, policy.mode);

@@ -5,7 +5,6 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Parsing;
-import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import java.util.List;
 
@@ -22,9 +21,7 @@ public final class ScriptParsing {
 
   /** As in Redis, a digest that cannot be one is refused before the number of keys is looked at. */
   private static Command eval(List<Bytes> words, boolean isSha, boolean isReadOnly) {
-    if (isSha && words.get(1).size() != SHA_LENGTH) {
-      throw new RefusedException(Errors.NO_SCRIPT);
-    }
+    Words.refuseIf(isSha && words.get(1).size() != SHA_LENGTH, Errors.NO_SCRIPT);
     int firstArgument = firstArgument(words, Words.integer(words.get(2)));
     return new ScriptCommand.Eval(words.get(1), isSha, isReadOnly, List.copyOf(words.subList(FIRST_KEY, firstArgument)),
         List.copyOf(words.subList(firstArgument, words.size())));
@@ -32,21 +29,15 @@ public final class ScriptParsing {
 
   /** The position behind so many keys of EVAL or FCALL. */
   static int firstArgument(List<Bytes> words, long keys) {
-    if (keys > words.size() - FIRST_KEY) {
-      throw new RefusedException(Errors.TOO_MANY_KEYS);
-    }
-    if (keys < 0) {
-      throw new RefusedException(Errors.NEGATIVE_SCRIPT_KEYS);
-    }
+    Words.refuseIf(keys > words.size() - FIRST_KEY, Errors.TOO_MANY_KEYS);
+    Words.refuseIf(keys < 0, Errors.NEGATIVE_SCRIPT_KEYS);
     return FIRST_KEY + (int) keys;
   }
 
   public static Command flush(List<Bytes> words) {
     boolean fits = words.size() == 2
         || words.size() == 3 && (words.get(2).isWord("SYNC") || words.get(2).isWord("ASYNC"));
-    if (!fits) {
-      throw new RefusedException(Errors.SCRIPT_FLUSH_OPTION);
-    }
+    Words.refuseIf(!fits, Errors.SCRIPT_FLUSH_OPTION);
     return new ScriptCommand.Flush();
   }
 }

@@ -29,9 +29,7 @@ public final class ServerParsing {
   }
 
   public static Command configSet(List<Bytes> words) {
-    if (words.size() % 2 != 0) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() % 2 != 0, Errors.SYNTAX);
     var settings = new ArrayList<ServerCommand.Setting>();
     for (int i = 2; i < words.size(); i += 2) {
       settings.add(new ServerCommand.Setting(words.get(i).text(), words.get(i + 1)));
@@ -46,9 +44,7 @@ public final class ServerParsing {
   public static Command keysInSlot(List<Bytes> words) {
     long slot = Words.integer(words.get(2));
     long count = Words.integer(words.get(3));
-    if (slot < 0 || slot >= SLOTS || count < 0) {
-      throw new RefusedException(Errors.INVALID_SLOT_OR_COUNT);
-    }
+    Words.refuseIf(slot < 0 || slot >= SLOTS || count < 0, Errors.INVALID_SLOT_OR_COUNT);
     return new KeyspaceCommand.KeysInSlot((int) slot, count);
   }
 
@@ -56,9 +52,7 @@ public final class ServerParsing {
     if (words.size() == 2) {
       return new TableCommand.Names(new NameFilter.Everything());
     }
-    if (words.size() != 5 || !words.get(2).isWord("FILTERBY")) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() != 5 || !words.get(2).isWord("FILTERBY"), Errors.SYNTAX);
     var kind = words.get(3);
     var value = words.get(4);
     if (kind.isWord("MODULE")) {
@@ -78,24 +72,18 @@ public final class ServerParsing {
       throw new RefusedException(Errors.subcommandArity("slowlog", words.get(1)));
     }
     long count = words.size() == 3 ? Words.integer(words.get(2), Errors.SLOWLOG_COUNT) : SLOWLOG_COUNT;
-    if (count < -1) {
-      throw new RefusedException(Errors.SLOWLOG_COUNT);
-    }
+    Words.refuseIf(count < -1, Errors.SLOWLOG_COUNT);
     return new ServerCommand.SlowLogGet(count);
   }
 
   public static Command kvSlowLog(List<Bytes> words) {
-    if (words.size() > 2) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 2, Errors.SYNTAX);
     return new ServerCommand.KvSlowLog(
         (int) (words.size() == 2 ? Words.between("count", words.get(1), 1, MOST_OF_ALL_NODES) : SLOWLOG_COUNT));
   }
 
   public static Command backgroundSave(List<Bytes> words) {
-    if (words.size() > 2 || words.size() == 2 && !words.get(1).isWord("SCHEDULE")) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(words.size() > 2 || words.size() == 2 && !words.get(1).isWord("SCHEDULE"), Errors.SYNTAX);
     return new ServerCommand.Save("Background saving started");
   }
 
@@ -112,9 +100,7 @@ public final class ServerParsing {
 
   private static int slot(Bytes word, String error) {
     long slot = Words.integer(word);
-    if (slot < 0 || slot >= SLOTS) {
-      throw new RefusedException(error);
-    }
+    Words.refuseIf(slot < 0 || slot >= SLOTS, error);
     return (int) slot;
   }
 

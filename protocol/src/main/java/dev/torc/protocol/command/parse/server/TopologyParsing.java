@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.KvCommand.Topology;
 import dev.torc.protocol.command.KvCommand.TopologyVerb;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.command.parse.data.KvOptions;
 import java.util.List;
@@ -30,9 +31,7 @@ public final class TopologyParsing {
     };
     // A node may have the name "force", too.
     boolean isForced = rest.size() == expected + 1 && rest.getLast().isWord("FORCE");
-    if (rest.size() != expected && !isForced) {
-      throw Words.syntax();
-    }
+    Words.refuseIf(rest.size() != expected && !isForced, Errors.SYNTAX);
     return switch (verb) {
       case SHOW -> new Topology(verb, Bytes.EMPTY, 0, false);
       case ACCEPTLOSS -> new Topology(verb, Bytes.EMPTY, 0, isForced);
