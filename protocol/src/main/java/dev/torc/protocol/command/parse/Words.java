@@ -109,6 +109,30 @@ public final class Words {
     throw syntax();
   }
 
+  /** The constant that the word names, in any case. */
+  public static <E extends Enum<E>> E oneOf(Bytes word, E[] constants, String error) {
+    for (var constant : constants) {
+      if (word.isWord(constant.name())) {
+        return constant;
+      }
+    }
+    throw new RefusedException(error);
+  }
+
+  /** A word that is no integer gets the same error as a number below {@code min}. */
+  public static long atLeast(Bytes word, long min, String error) {
+    long number = integer(word, error);
+    refuseIf(number < min, error);
+    return number;
+  }
+
+  /** For a subcommand whose last words are optional. */
+  public static void limitSubcommand(List<Bytes> words, int maxWords, String container) {
+    if (words.size() > maxWords) {
+      throw new RefusedException(Errors.subcommandArity(container, words.get(1)));
+    }
+  }
+
   public static void refuseIf(boolean isWrong, String error) {
     if (isWrong) {
       throw new RefusedException(error);

@@ -14,7 +14,6 @@ import dev.torc.protocol.command.option.BitField;
 import dev.torc.protocol.command.option.BitField.Kind;
 import dev.torc.protocol.command.option.BitField.Overflow;
 import dev.torc.protocol.command.option.BitField.Step;
-import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
@@ -71,13 +70,9 @@ public final class BitParsing {
   }
 
   public static Command bitOp(List<Bytes> words) {
-    for (var operation : Operation.values()) {
-      if (words.get(1).isWord(operation.name())) {
-        Words.refuseIf(operation == Operation.NOT && words.size() != 4, Errors.BIT_NOT);
-        return new DataCommand.BitOp(operation, words.get(2), Words.from(words, 3));
-      }
-    }
-    throw Words.syntax();
+    var operation = Words.oneOf(words.get(1), Operation.values(), Errors.SYNTAX);
+    Words.refuseIf(operation == Operation.NOT && words.size() != 4, Errors.BIT_NOT);
+    return new DataCommand.BitOp(operation, words.get(2), Words.from(words, 3));
   }
 
   public static Command bitField(List<Bytes> words) {
@@ -98,7 +93,7 @@ public final class BitParsing {
     var overflow = Overflow.WRAP;
     for (int i = 2; i < words.size();) {
       if (Words.isOption(words, i, "OVERFLOW")) {
-        overflow = overflow(words.get(i + 1));
+        overflow = Words.oneOf(words.get(i + 1), Overflow.values(), Errors.BITFIELD_OVERFLOW);
         i += 2;
         continue;
       }
@@ -123,15 +118,6 @@ public final class BitParsing {
       return Kind.INCREMENT;
     }
     throw Words.syntax();
-  }
-
-  private static Overflow overflow(Bytes word) {
-    for (var overflow : Overflow.values()) {
-      if (word.isWord(overflow.name())) {
-        return overflow;
-      }
-    }
-    throw new RefusedException(Errors.BITFIELD_OVERFLOW);
   }
 
   /** @param type {@code i} or {@code u} and the width. Redis accepts only lower case */

@@ -16,8 +16,7 @@ final class CountedKeys {
 
   /** @param tooMany the error if the count is greater than the number of words */
   static int end(List<Bytes> words, int countAt, String tooMany) {
-    long count = Words.integer(words.get(countAt), Errors.NO_KEYS);
-    Words.refuseIf(count < 1, Errors.NO_KEYS);
+    long count = Words.atLeast(words.get(countAt), 1, Errors.NO_KEYS);
     Words.refuseIf(count > words.size() - countAt - 1, tooMany);
     return countAt + 1 + (int) count;
   }
@@ -27,8 +26,7 @@ final class CountedKeys {
     long limit = 0;
     for (int i = first; i < words.size(); i += 2) {
       Words.refuseIf(!Words.isOption(words, i, "LIMIT"), Errors.SYNTAX);
-      limit = Words.integer(words.get(i + 1), Errors.LIMIT_NEGATIVE);
-      Words.refuseIf(limit < 0, Errors.LIMIT_NEGATIVE);
+      limit = Words.atLeast(words.get(i + 1), 0, Errors.LIMIT_NEGATIVE);
     }
     return limit;
   }

@@ -55,8 +55,7 @@ public final class FieldExpiryParsing {
   private static Parsing listed(BiFunction<Bytes, List<Bytes>, Command> command) {
     return words -> Words.forType(words, ValueType.HASH, () -> {
       Words.refuseIf(!words.get(2).isWord("FIELDS"), Errors.FIELDS_POSITION);
-      long count = Words.integer(words.get(3), Errors.FIELD_COUNT);
-      Words.refuseIf(count < 1, Errors.FIELD_COUNT);
+      long count = Words.atLeast(words.get(3), 1, Errors.FIELD_COUNT);
       Words.refuseIf(count != words.size() - 4, Errors.FIELD_COUNT_DIFFERS);
       return command.apply(words.get(1), Words.from(words, 4));
     });

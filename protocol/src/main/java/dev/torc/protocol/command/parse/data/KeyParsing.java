@@ -75,8 +75,7 @@ public final class KeyParsing {
   public static Command waitAof(List<Bytes> words) {
     long local = Words.integer(words.get(1));
     Words.refuseIf(local != 0 && local != 1, Errors.NOT_ZERO_OR_ONE);
-    long replicas = Words.integer(words.get(2), Errors.NOT_POSITIVE);
-    Words.refuseIf(replicas < 0, Errors.NOT_POSITIVE);
+    long replicas = Words.atLeast(words.get(2), 0, Errors.NOT_POSITIVE);
     return new KeyspaceCommand.WaitAof(local == 1, replicas, timeout(words.get(3)));
   }
 

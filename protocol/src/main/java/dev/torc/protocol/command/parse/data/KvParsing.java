@@ -2,7 +2,6 @@ package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Expiry;
@@ -10,8 +9,6 @@ import dev.torc.protocol.command.option.LevelChange;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.command.parse.data.KvOptions.Option;
-import dev.torc.protocol.resp.Decimal;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -54,19 +51,15 @@ public final class KvParsing {
 
   public static Command mSet(List<Bytes> words) {
     int count = count(words, 2);
-    var entries = new ArrayList<DataCommand.Entry>(count);
-    for (int i = 0; i < count; i++) {
-      entries.add(new DataCommand.Entry(words.get(2 + 2 * i), words.get(3 + 2 * i)));
-    }
+    var entries = KeyParsing.entries(words.subList(1, 2 + 2 * count), "kv.mset");
     var expiry = ExpiryOption.alone();
     var options = KvOptions.read(words, 2 + 2 * count, expiry, Option.LEVEL, Option.W, Option.TIMEOUT);
-    return new KvCommand.MSet(List.copyOf(entries), expiry.expiry("kv.mset").orElse(Expiry.NONE), options.writeTerms());
+    return new KvCommand.MSet(entries, expiry.expiry("kv.mset").orElse(Expiry.NONE), options.writeTerms());
   }
 
   /** Parses numkeys. It must not exceed the number of words that follow. */
   private static int count(List<Bytes> words, int wordsPerKey) {
-    long count = Decimal.parse(words.get(1)).orElse(0);
-    Words.refuseIf(count < 1, Errors.NO_KEYS);
+    long count = Words.atLeast(words.get(1), 1, Errors.NO_KEYS);
     Words.refuseIf(count > (words.size() - 2) / wordsPerKey, Errors.TOO_MANY_KEYS);
     return (int) count;
   }

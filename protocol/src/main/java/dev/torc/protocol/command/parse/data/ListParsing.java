@@ -29,7 +29,7 @@ public final class ListParsing {
 
   public static Command between(List<Bytes> words) {
     return new ListCommand.Between(words.get(1), words.get(2), words.get(3),
-        PopOptions.notNegative(words.get(4), Errors.COUNT_NEGATIVE));
+        Words.atLeast(words.get(4), 0, Errors.COUNT_NEGATIVE));
   }
 
   public static Command trim(List<Bytes> words) {
@@ -68,9 +68,9 @@ public final class ListParsing {
       if (Words.isOption(words, i, "RANK")) {
         rank = rank(words.get(i + 1));
       } else if (Words.isOption(words, i, "COUNT")) {
-        count = OptionalLong.of(PopOptions.notNegative(words.get(i + 1), Errors.COUNT_NEGATIVE));
+        count = OptionalLong.of(Words.atLeast(words.get(i + 1), 0, Errors.COUNT_NEGATIVE));
       } else if (Words.isOption(words, i, "MAXLEN")) {
-        longest = PopOptions.notNegative(words.get(i + 1), Errors.MAXLEN_NEGATIVE);
+        longest = Words.atLeast(words.get(i + 1), 0, Errors.MAXLEN_NEGATIVE);
       } else {
         throw Words.syntax();
       }

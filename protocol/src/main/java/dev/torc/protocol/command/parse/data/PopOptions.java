@@ -33,14 +33,7 @@ final class PopOptions {
 
   /** The count behind the only key, which must be the last word. */
   static OptionalLong count(List<Bytes> words) {
-    return words.size() == 2 ? OptionalLong.empty() : OptionalLong.of(notNegative(words.get(2), Errors.NOT_POSITIVE));
-  }
-
-  /** At least 0. */
-  static long notNegative(Bytes word, String error) {
-    long number = Words.integer(word, error);
-    Words.refuseIf(number < 0, error);
-    return number;
+    return words.size() == 2 ? OptionalLong.empty() : OptionalLong.of(Words.atLeast(words.get(2), 0, Errors.NOT_POSITIVE));
   }
 
   /** {@code [COUNT count]} at the end of the command; 1 without it. */
@@ -49,8 +42,7 @@ final class PopOptions {
       return 1;
     }
     Words.refuseIf(!Words.isOption(words, at, "COUNT"), Errors.SYNTAX);
-    long count = Words.integer(words.get(at + 1), Errors.COUNT_ZERO);
-    Words.refuseIf(count < 1, Errors.COUNT_ZERO);
+    long count = Words.atLeast(words.get(at + 1), 1, Errors.COUNT_ZERO);
     Words.refuseIf(at + 2 < words.size(), Errors.SYNTAX);
     return count;
   }

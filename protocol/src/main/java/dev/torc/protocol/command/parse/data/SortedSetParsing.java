@@ -16,7 +16,6 @@ import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiFunction;
 
@@ -124,7 +123,7 @@ public final class SortedSetParsing {
           i += keys;
         } else if (isWeighted && Words.isOption(words, i, "AGGREGATE")) {
           i++;
-          aggregate = aggregate(words.get(i));
+          aggregate = Words.oneOf(words.get(i), Aggregate.values(), Errors.SYNTAX);
         } else if (!stores && words.get(i).isWord("WITHSCORES")) {
           withScores = true;
         } else {
@@ -143,11 +142,6 @@ public final class SortedSetParsing {
         weights.add(Scores.parse(word).orElseThrow(() -> new RefusedException(Errors.WEIGHT)));
       }
       return List.copyOf(weights);
-    }
-
-    private static Aggregate aggregate(Bytes word) {
-      return Arrays.stream(Aggregate.values()).filter(aggregate -> word.isWord(aggregate.name())).findFirst()
-          .orElseThrow(Words::syntax);
     }
   }
 }

@@ -174,8 +174,7 @@ public final class StreamParsing {
     try {
       for (int at = group.isPresent() ? 3 : 2; at < words.size(); at++) {
         if (Words.isOption(words, at, "IDS")) {
-          long count = Words.integer(words.get(++at), NO_IDS);
-          Words.refuseIf(count < 1, NO_IDS);
+          long count = Words.atLeast(words.get(++at), 1, NO_IDS);
           Words.refuseIf(count >= words.size() - at, "ERR The `numids` parameter must match the number of arguments");
           ids = words.subList(at + 1, at + 1 + (int) count);
           at += ids.size();
@@ -323,8 +322,7 @@ public final class StreamParsing {
   }
 
   private static long waitMillis(Bytes word) {
-    long millis = Words.integer(word, Errors.TIMEOUT_NOT_AN_INTEGER);
-    Words.refuseIf(millis < 0, Errors.TIMEOUT_NEGATIVE);
+    long millis = KeyParsing.timeout(word);
     Words.refuseIf(millis > ExpiryOption.LONGEST_MILLIS, Errors.TIMEOUT_RANGE);
     return millis;
   }

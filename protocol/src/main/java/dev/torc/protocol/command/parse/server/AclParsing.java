@@ -61,9 +61,7 @@ public final class AclParsing {
   }
 
   private static Optional<Bytes> optional(List<Bytes> words) {
-    if (words.size() > 3) {
-      throw new RefusedException(Errors.subcommandArity("acl", words.get(1)));
-    }
+    Words.limitSubcommand(words, 3, "acl");
     return words.size() == 3 ? Optional.of(words.get(2)) : Optional.empty();
   }
 }

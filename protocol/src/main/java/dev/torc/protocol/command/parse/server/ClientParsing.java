@@ -60,30 +60,21 @@ public final class ClientParsing {
   }
 
   public static Command unblock(List<Bytes> words) {
-    if (words.size() > 4) {
-      throw new RefusedException(Errors.subcommandArity("client", words.get(1)));
-    }
+    Words.limitSubcommand(words, 4, "client");
     boolean withError = words.size() == 4 && words.get(3).isWord("ERROR");
     Words.refuseIf(words.size() == 4 && !withError && !words.get(3).isWord("TIMEOUT"), Errors.UNBLOCK_REASON);
     return new ConnectionCommand.ClientUnblock(Words.integer(words.get(2)), withError);
   }
 
   public static Command pause(List<Bytes> words) {
-    if (words.size() > 4) {
-      throw new RefusedException(Errors.subcommandArity("client", words.get(1)));
-    }
+    Words.limitSubcommand(words, 4, "client");
     boolean all = words.size() == 3 || words.get(3).isWord("ALL");
     Words.refuseIf(!all && !words.get(3).isWord("WRITE"), Errors.PAUSE_MODE);
     return new ConnectionCommand.ClientPause(KeyParsing.timeout(words.get(2)), all);
   }
 
   public static Command reply(List<Bytes> words) {
-    for (var mode : ReplyMode.values()) {
-      if (words.get(2).isWord(mode.name())) {
-        return new ConnectionCommand.ClientReply(mode);
-      }
-    }
-    throw Words.syntax();
+    return new ConnectionCommand.ClientReply(Words.oneOf(words.get(2), ReplyMode.values(), Errors.SYNTAX));
   }
 
   public static Command tracking(List<Bytes> words) {

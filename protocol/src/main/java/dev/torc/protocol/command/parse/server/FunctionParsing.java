@@ -8,7 +8,6 @@ import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.parse.Parsing;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,19 +55,14 @@ public final class FunctionParsing {
   }
 
   public static Command restore(List<Bytes> words) {
-    if (words.size() > 4) {
-      throw new RefusedException(Errors.subcommandArity("function", words.get(1)));
-    }
+    Words.limitSubcommand(words, 4, "function");
     return new FunctionCommand.Restore(words.get(2), words.size() == 3
         ? FunctionCommand.Policy.APPEND
-        : Arrays.stream(FunctionCommand.Policy.values()).filter(policy -> words.get(3).isWord(policy.name()))
-            .findFirst().orElseThrow(() -> new RefusedException(Errors.FUNCTION_POLICY)));
+        : Words.oneOf(words.get(3), FunctionCommand.Policy.values(), Errors.FUNCTION_POLICY));
   }
 
   public static Command flush(List<Bytes> words) {
-    if (words.size() > 3) {
-      throw new RefusedException(Errors.subcommandArity("function", words.get(1)));
-    }
+    Words.limitSubcommand(words, 3, "function");
     if (words.size() == 3 && !words.get(2).isWord("SYNC") && !words.get(2).isWord("ASYNC")) {
       throw new RefusedException(Errors.FLUSH_OPTION);
     }

@@ -44,9 +44,7 @@ public final class PubSubParsing {
   }
 
   private static Command names(Kind kind, List<Bytes> words) {
-    if (words.size() > 3) {
-      throw new RefusedException(Errors.subcommandArity("pubsub", words.get(1)));
-    }
+    Words.limitSubcommand(words, 3, "pubsub");
     return new PubSubCommand.Names(kind, words.size() == 3 ? Optional.of(new Glob(words.get(2))) : Optional.empty());
   }
 

@@ -9,7 +9,6 @@ import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TableCommand.NameFilter;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Glob;
-import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
@@ -38,7 +37,9 @@ public final class ServerParsing {
   }
 
   public static Command countKeysInSlot(List<Bytes> words) {
-    return new KeyspaceCommand.CountKeysInSlot(slot(words.get(2), Errors.INVALID_SLOT));
+    long slot = Words.integer(words.get(2));
+    Words.refuseIf(slot < 0 || slot >= SLOTS, Errors.INVALID_SLOT);
+    return new KeyspaceCommand.CountKeysInSlot((int) slot);
   }
 
   public static Command keysInSlot(List<Bytes> words) {
@@ -68,9 +69,7 @@ public final class ServerParsing {
   }
 
   public static Command slowLogGet(List<Bytes> words) {
-    if (words.size() > 3) {
-      throw new RefusedException(Errors.subcommandArity("slowlog", words.get(1)));
-    }
+    Words.limitSubcommand(words, 3, "slowlog");
     long count = words.size() == 3 ? Words.integer(words.get(2), Errors.SLOWLOG_COUNT) : SLOWLOG_COUNT;
     Words.refuseIf(count < -1, Errors.SLOWLOG_COUNT);
     return new ServerCommand.SlowLogGet(count);
@@ -96,12 +95,6 @@ public final class ServerParsing {
     return options.contains("abort")
         ? new Command.Refused("ERR No shutdown in progress.")
         : new ServerCommand.Shutdown();
-  }
-
-  private static int slot(Bytes word, String error) {
-    long slot = Words.integer(word);
-    Words.refuseIf(slot < 0 || slot >= SLOTS, error);
-    return (int) slot;
   }
 
   public static Command replicaOption(List<Bytes> words) {
