@@ -1,5 +1,6 @@
 package dev.torc.cli;
 
+import dev.torc.cli.local.Subcommand;
 import dev.torc.verticles.security.Authority;
 import dev.torc.verticles.security.Authority.Issued;
 import dev.torc.verticles.security.Authority.Use;
@@ -22,13 +23,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /**
  * Makes the certificates of a cluster. The authority stays in the directory, so that the same command makes
@@ -38,7 +36,7 @@ import picocli.CommandLine.Spec;
     description = "Makes an authority, and a certificate for each node and client that it signs.", footer = {
         "",
         "If DIR has an authority already, it signs the new certificates. Keep ca-key.pem: it makes nodes."})
-final class CertificatesCommand implements Callable<Integer> {
+final class CertificatesCommand extends Subcommand {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@-]{1,64}");
   private static final Duration AUTHORITY = Duration.ofDays(3650);
   private static final int SECRET_BYTES = 32;
@@ -46,9 +44,6 @@ final class CertificatesCommand implements Callable<Integer> {
 
   private final SecureRandom random = new SecureRandom();
   private final Instant now = Instant.ofEpochMilli(SystemClock.wallMillis());
-
-  @Spec
-  private CommandSpec spec;
 
   @Option(names = "--out", paramLabel = "DIR", required = true, description = "The directory for all files.")
   private Path directory;
@@ -138,12 +133,12 @@ final class CertificatesCommand implements Callable<Integer> {
         Set.of(StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW), access)) {
       out.write(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
-    spec.commandLine().getOut().println(file);
+    out().println(file);
   }
 
   private void explain(String first) {
     var name = first.replace(':', '_');
-    spec.commandLine().getOut().println("""
+    out().println("""
 
         Copy ca.pem, secret and the two files of a node to that node, and add to its torc.conf:
 

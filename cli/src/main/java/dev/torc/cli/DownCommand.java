@@ -5,24 +5,19 @@ import dev.torc.cli.local.LocalCluster;
 import dev.torc.cli.local.NodeHome;
 import dev.torc.cli.local.Partition;
 import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.local.Subcommand;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Stops the nodes of a data directory and keeps their data. */
 @Command(name = "down", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Stops the nodes of a data directory and keeps their data.")
-final class DownCommand implements Callable<Integer> {
-
-  @Spec
-  private CommandSpec spec;
+final class DownCommand extends Subcommand {
 
   @Option(names = "--data", paramLabel = "DIR", defaultValue = "data",
       description = "The data directory of the cluster (default ./${DEFAULT-VALUE}).")
@@ -31,14 +26,13 @@ final class DownCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Path directory = data.toAbsolutePath().normalize();
-    var out = spec.commandLine().getOut();
     var running = homes(directory).stream().filter(NodeHome::isRunning).toList();
-    new LocalCluster(new ClusterLayout(directory, 1, 1), out).stop(running, LocalCluster.STOP_LIMIT);
-    out.println(running.isEmpty()
+    new LocalCluster(new ClusterLayout(directory, 1, 1), out()).stop(running, LocalCluster.STOP_LIMIT);
+    out().println(running.isEmpty()
         ? "No node runs in " + directory
         : "Stopped " + LocalCluster.names(running) + "; the data stays in " + directory);
-    Partition.healRecorded(directory, out);
-    out.flush();
+    Partition.healRecorded(directory, out());
+    out().flush();
     return 0;
   }
 

@@ -2,20 +2,15 @@ package dev.torc.cli;
 
 import dev.torc.cli.local.ClusterLayout;
 import dev.torc.cli.local.Partition;
+import dev.torc.cli.local.Subcommand;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Ends a partition. Without a partition it changes nothing. */
 @Command(name = "heal", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Ends a partition of the cluster. Needs root and nft.")
-final class HealCommand implements Callable<Integer> {
-
-  @Spec
-  private CommandSpec spec;
+final class HealCommand extends Subcommand {
 
   @Option(names = "--data", paramLabel = "DIR", defaultValue = "data",
       description = "The data directory of the cluster (default ./${DEFAULT-VALUE}).")
@@ -25,9 +20,8 @@ final class HealCommand implements Callable<Integer> {
   public Integer call() {
     var layout = ClusterLayout.recorded(data);
     new Partition(layout).heal();
-    var out = spec.commandLine().getOut();
-    out.println("All nodes of " + layout.data() + " reach each other.");
-    out.flush();
+    out().println("All nodes of " + layout.data() + " reach each other.");
+    out().flush();
     return 0;
   }
 }

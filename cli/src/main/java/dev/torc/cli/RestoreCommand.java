@@ -1,5 +1,6 @@
 package dev.torc.cli;
 
+import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.remote.TargetOptions;
 import dev.torc.cli.transfer.export.BackupCopies;
 import dev.torc.engine.config.EngineException;
@@ -13,23 +14,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Writes the data directories of a new cluster from the copies of a backup. */
 @Command(name = "restore", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Writes the data directories of a new cluster from the copies of a backup.", footer = {
         "",
         "The new cluster may have another number of nodes. Start each node with its directory as --data."})
-final class RestoreCommand implements Callable<Integer> {
-  @Spec
-  private CommandSpec spec;
-
+final class RestoreCommand extends Subcommand {
   @Option(names = "--nodes", paramLabel = "HOST:PORT,...", required = true, split = ",",
       description = "The new nodes, with their client ports.")
   private List<String> nodes;
@@ -55,7 +50,7 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
+    var out = out();
     var addresses = addresses();
     checkTarget();
     try (var copies = BackupCopies.of(sources, backup, targets, target.toAbsolutePath().getParent(), out::println)) {

@@ -7,6 +7,7 @@ import dev.torc.cli.local.Partition;
 import dev.torc.cli.local.Patience;
 import dev.torc.cli.local.ProgramName;
 import dev.torc.cli.local.Recovering;
+import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.node.SetFlags;
 import dev.torc.cli.remote.LoginOptions;
 import dev.torc.cli.ring.Login;
@@ -30,11 +31,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Starts the nodes of a data directory that do not run, waits until all agree on the ring, and follows them. */
 @Command(name = "up", mixinStandardHelpOptions = true, sortOptions = false,
@@ -42,16 +40,13 @@ import picocli.CommandLine.Spec;
     footer = {
         "", "The nodes divide the memory of this machine, or that of --set memory=SIZE.",
         "Ctrl-C stops the nodes that up started. Their data stays for the next up."})
-final class UpCommand implements Callable<Integer> {
+final class UpCommand extends Subcommand {
 
   /** The bind addresses with which the nodes of one machine reach each other. */
   private static final List<String> MEETING_PLACES = List.of("127.0.0.1", "localhost", "0.0.0.0");
 
   private final NodeLauncher launcher;
   private final Map<String, String> environment;
-
-  @Spec
-  private CommandSpec spec;
 
   @Option(names = "--nodes", paramLabel = "N",
       description = "How many nodes, 1 to 64 (default 3, or as recorded in DIR).")
@@ -98,7 +93,7 @@ final class UpCommand implements Callable<Integer> {
     checkSettings();
     var layout = ClusterLayout.of(data, nodes, basePort).inZones(zones);
     var nodeLauncher = launcher.with(nodeFlags()).with(memory.dividedAmong(layout.homes().size()));
-    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter out = out();
     var cluster = new LocalCluster(layout, out);
     var patience = new Patience();
     var hook = new Thread(() -> {
@@ -138,7 +133,7 @@ final class UpCommand implements Callable<Integer> {
     memory = checked.memory();
     login = new Login("", Optional.ofNullable(environment.get(LoginOptions.VARIABLE))
         .or(() -> AccessSettings.password(sources.settings())).orElse(""));
-    warnings.forEach(warning -> spec.commandLine().getErr().println("torc: " + warning));
+    warnings.forEach(warning -> err().println("torc: " + warning));
     if (!MEETING_PLACES.contains(bind)) {
       throw new ConfigException("bind", bind, String.join(", ", MEETING_PLACES)
           + " for nodes that share a machine (" + ProgramName.with("server")

@@ -4,18 +4,16 @@ import dev.torc.cli.local.ClusterLayout;
 import dev.torc.cli.local.NodeHome;
 import dev.torc.cli.local.Patience;
 import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.local.Subcommand;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Records where a running node spends its processor time, and writes a flame graph. */
 @Command(name = "profile", mixinStandardHelpOptions = true, sortOptions = false,
@@ -24,14 +22,11 @@ import picocli.CommandLine.Spec;
     footer = {
         "", "Run it on the node's machine, as the node's user or as root. For a node that runs as a service:",
         "  sudo ${COMMAND-FULL-NAME} --pid $(systemctl show -P MainPID torc)"})
-public final class ProfileCommand implements Callable<Integer> {
+public final class ProfileCommand extends Subcommand {
   private static final int MOST_SECONDS = 3_600;
 
   /** A node's process and the name under which messages speak of it. */
   private record Target(String name, ProcessHandle process) {}
-
-  @Spec
-  private CommandSpec spec;
 
   @Parameters(paramLabel = "NODE", arity = "0..1", description = "A node that up started: 3 or n3.")
   private String node;
@@ -56,7 +51,7 @@ public final class ProfileCommand implements Callable<Integer> {
     int length = ClusterLayout.count("--seconds", seconds, 1, MOST_SECONDS);
     var target = target();
     Path result = result(target);
-    var printer = spec.commandLine().getOut();
+    var printer = out();
     try (var profiler = new Profiler(target.name(), target.process(), Profiler.libraries())) {
       boolean hasKernel = profiler.start(length, isText(result));
       printer.println("Observing " + target.name() + " for " + length + " s");

@@ -1,6 +1,7 @@
 package dev.torc.cli.remote;
 
 import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.ring.NodeQuery;
 import dev.torc.engine.BackupSteps;
 import dev.torc.protocol.command.parse.server.BackupParsing;
@@ -13,16 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Has each node copy its database, while the nodes serve. */
 @Command(name = "backup", mixinStandardHelpOptions = true, sortOptions = false,
@@ -31,13 +29,10 @@ import picocli.CommandLine.Spec;
         "With --to, or without DIR, the nodes upload what the target lacks. Otherwise the copies stay on the nodes.",
         "These copies are hard links: they are made at once, and take space only when the data changes.",
         "Copy them to another machine, and delete them. ${ROOT-COMMAND-NAME} restore founds a cluster from them."})
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends Subcommand {
   /** A node may have much to write to a slow disk before it is copied. */
   private static final int PREPARE_MILLIS = 600_000;
   private static final int MAX_PREPARES = 3;
-
-  @Spec
-  private CommandSpec spec;
 
   @Parameters(arity = "0..1", paramLabel = "DIR",
       description = "The name of the new directories: backups/DIR, where each node has its"
@@ -63,7 +58,7 @@ public final class BackupCommand implements Callable<Integer> {
   private int upload() {
     var words = List.of("KV.BACKUP", "UPLOAD", name == null ? "" : name,
         target == null ? "" : TargetOptions.checked("--to", target));
-    spec.commandLine().getOut().println(asked.<String>answer(Integer.MAX_VALUE, node -> node.text(words)));
+    out().println(asked.<String>answer(Integer.MAX_VALUE, node -> node.text(words)));
     return 0;
   }
 
@@ -88,13 +83,12 @@ public final class BackupCommand implements Callable<Integer> {
     }
     var id = UUID.randomUUID().toString();
     var copies = askAll(nodes, node -> finish(node.within(PREPARE_MILLIS), id), failures);
-    var out = spec.commandLine().getOut();
-    copies.forEach((node, directory) -> out.println(node + "  " + nodes.get(node).host() + ":" + directory));
-    out.flush();
+    copies.forEach((node, directory) -> out().println(node + "  " + nodes.get(node).host() + ":" + directory));
+    out().flush();
     report(failures, copies.isEmpty());
-    out.println("Copy these directories to another machine, and then delete them. From the copies, "
+    out().println("Copy these directories to another machine, and then delete them. From the copies, "
         + ProgramName.with("restore") + " founds a new cluster.");
-    out.flush();
+    out().flush();
     return failures.isEmpty() ? 0 : 1;
   }
 
@@ -141,15 +135,14 @@ public final class BackupCommand implements Callable<Integer> {
   }
 
   private void report(Map<String, String> failures, boolean isEmpty) {
-    var err = spec.commandLine().getErr();
-    failures.forEach((node, why) -> err.println("torc: there is no copy of " + node + ": " + why));
-    err.flush();
+    failures.forEach((node, why) -> err().println("torc: there is no copy of " + node + ": " + why));
+    err().flush();
     if (isEmpty) {
       throw new StartException("no node was copied");
     }
     if (!failures.isEmpty()) {
-      err.println("torc: a restore needs copies of at least half of the replicas of each key");
-      err.flush();
+      err().println("torc: a restore needs copies of at least half of the replicas of each key");
+      err().flush();
     }
   }
 }

@@ -1,29 +1,23 @@
 package dev.torc.cli.remote;
 
+import dev.torc.cli.local.Subcommand;
 import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.backup.BackupException;
 import dev.torc.verticles.backup.BackupManifest;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.config.file.ConfigException;
-import java.io.PrintWriter;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Lists, verifies and deletes the backups at a target. It needs no running node. */
 @Command(name = "backups", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Lists, verifies or deletes the backups at a target.",
     footer = {"", "The exit code is 1 if something is damaged."})
-public final class BackupsCommand implements Callable<Integer> {
+public final class BackupsCommand extends Subcommand {
   private static final String ROW = "%-24s  %-20s  %-16s  %15s  %s%n";
-
-  @Spec
-  private CommandSpec spec;
 
   @Parameters(arity = "0..1", paramLabel = "TARGET",
       description = BackupSettings.TARGETS + " (default: backup.target).")
@@ -45,40 +39,39 @@ public final class BackupsCommand implements Callable<Integer> {
     if (verified != null && deleted != null) {
       throw ConfigException.line("only one of --verify and --delete is allowed");
     }
-    var out = spec.commandLine().getOut();
     try (var archive = options.open(target)) {
       if (verified != null) {
-        verify(archive, archive.named(verified), out);
+        verify(archive, archive.named(verified));
       } else if (deleted != null) {
         archive.delete(deleted);
-        out.println(
+        out().println(
             "Deleted " + deleted + (archive.sweep(0) ? "." : ". A backup is running, and frees the space at its end."));
       } else {
         var all = archive.list(this::onDamage);
-        out.printf(ROW, "name", "taken", "cluster", "bytes", "copies");
+        out().printf(ROW, "name", "taken", "cluster", "bytes", "copies");
         all.forEach(
-            it -> out.printf(ROW, it.name(), Instant.ofEpochSecond(it.takenMillis() / 1_000), it.cluster(), it.bytes(),
+            it -> out().printf(ROW, it.name(), Instant.ofEpochSecond(it.takenMillis() / 1_000), it.cluster(), it.bytes(),
                 String.join(", ", it.copies().stream().map(BackupManifest.Copy::name).toList())));
       }
     }
-    out.flush();
+    out().flush();
     return exitCode;
   }
 
-  private void verify(BackupArchive archive, BackupManifest manifest, PrintWriter out) {
+  private void verify(BackupArchive archive, BackupManifest manifest) {
     for (var copy : manifest.copies()) {
       try {
         archive.verify(copy);
-        out.println(manifest + "  " + copy.name() + "  intact");
+        out().println(manifest + "  " + copy.name() + "  intact");
       } catch (BackupException damage) {
-        out.println(manifest + "  " + copy.name() + "  NOT intact");
+        out().println(manifest + "  " + copy.name() + "  NOT intact");
         onDamage(damage);
       }
     }
   }
 
   private void onDamage(BackupException damage) {
-    spec.commandLine().getErr().println("torc: " + damage.getMessage());
+    err().println("torc: " + damage.getMessage());
     exitCode = 1;
   }
 }

@@ -2,28 +2,22 @@ package dev.torc.cli.remote;
 
 import dev.torc.cli.local.Patience;
 import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.local.Subcommand;
 import dev.torc.verticles.start.StartException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * A change of the topology. It asks a node for the change, and prints the progress until all slots have moved. The
  * change continues if this program is stopped.
  */
-abstract class ChangeCommand implements Callable<Integer> {
+abstract class ChangeCommand extends Subcommand {
   private static final int TIMEOUT_MILLIS = 15_000;
   private static final Duration LONGEST = Duration.ofDays(30);
   private static final String DONE = "all slots are where they belong";
-
-  @Spec
-  private CommandSpec spec;
 
   @Mixin
   private AskedNode asked;
@@ -44,7 +38,6 @@ abstract class ChangeCommand implements Callable<Integer> {
 
   @Override
   public final Integer call() {
-    var out = spec.commandLine().getOut();
     var words = new ArrayList<>(List.of("KV.TOPOLOGY"));
     words.addAll(words());
     if (force && words.size() > 1) {
@@ -52,26 +45,26 @@ abstract class ChangeCommand implements Callable<Integer> {
     }
     var answer = ask(words);
     if (!answer.equals("OK")) {
-      out.println(answer.stripTrailing());
+      out().println(answer.stripTrailing());
     } else if (detach || !movesSlots()) {
-      out.println("The cluster has agreed.");
+      out().println("The cluster has agreed.");
     } else {
-      follow(out);
+      follow();
     }
-    out.flush();
+    out().flush();
     return 0;
   }
 
-  private void follow(PrintWriter out) {
-    out.println("The cluster has agreed. Ctrl-C ends this program, but not the change: "
+  private void follow() {
+    out().println("The cluster has agreed. Ctrl-C ends this program, but not the change: "
         + ProgramName.with("topology") + " shows the rest.");
     var last = new String[] {""};
     new Patience().until(() -> {
       var lines = ask(List.of("KV.TOPOLOGY")).lines().skip(1).filter(line -> !line.startsWith("advice")).toList();
       var progress = String.join("; ", lines);
       if (!progress.equals(last[0])) {
-        out.println(progress);
-        out.flush();
+        out().println(progress);
+        out().flush();
       }
       last[0] = progress;
       return progress.equals(DONE) || new Patience().rest(900);

@@ -1,28 +1,23 @@
 package dev.torc.cli.remote;
 
+import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.ring.NodeQuery;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Asks whether nodes can stop without harm, for the scripts of restarts and upgrades. */
 @Command(name = "ok-to-stop", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Says whether nodes can stop now, so that each key keeps a majority of current replicas.",
     footer = {"", "The exit code is 0 only if they can."})
-public final class OkToStopCommand implements Callable<Integer> {
+public final class OkToStopCommand extends Subcommand {
   private static final long LOOK_MILLIS = 250;
   private static final String NOT_NOW = "TRYAGAIN ";
-
-  @Spec
-  private CommandSpec spec;
 
   @Parameters(paramLabel = "NODE", arity = "1..*", description = "The names of the nodes that would stop together.")
   private List<String> names;
@@ -35,14 +30,13 @@ public final class OkToStopCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    var out = spec.commandLine().getOut();
     for (var printed = "";; Thread.sleep(LOOK_MILLIS)) {
       var harm = harm();
       var line = String.join(", ", names) + harm.map(why -> " cannot stop: " + why).orElse(" can stop.");
       if (!line.equals(printed)) {
         printed = line;
-        out.println(line);
-        out.flush();
+        out().println(line);
+        out().flush();
       }
       if (harm.isEmpty() || !waits) {
         return harm.isEmpty() ? 0 : 1;

@@ -1,5 +1,6 @@
 package dev.torc.cli.transfer;
 
+import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.cli.remote.TargetOptions;
@@ -26,14 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Copies the keys and functions of an RDB file or a Redis server into the cluster. */
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false,
@@ -42,11 +40,8 @@ import picocli.CommandLine.Spec;
         "",
         "An import may be interrupted. The same command then continues it.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped or differ, and 1 after an error."})
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends Subcommand {
   private final NodeStarter starter;
-
-  @Spec
-  private CommandSpec spec;
 
   @Parameters(paramLabel = "SOURCE", description = "One of: " + SourceFiles.FORMS + ". The password may also be"
       + " in the environment variable " + RedisSource.VARIABLE + ".")
@@ -122,7 +117,7 @@ public final class ImportCommand implements Callable<Integer> {
       throw ConfigException.line("--follow and --finish need a server as SOURCE, and no --scan");
     }
     var selection = selection();
-    try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr())) {
+    try (var report = new TransferReport(out(), err())) {
       if (BackupCopies.areIn(source)) {
         ofBackup(selection.inBackup(), report);
       } else {
@@ -193,7 +188,7 @@ public final class ImportCommand implements Callable<Integer> {
       throw ConfigException.line("SOURCE names the database " + named.get() + ", so --db is not allowed");
     }
     var selection = KeySelection.of(named.map(List::of).orElse(databases), patterns);
-    named.ifPresent(it -> spec.commandLine().getOut().println("Taking only database " + it + ", as SOURCE says."));
+    named.ifPresent(it -> out().println("Taking only database " + it + ", as SOURCE says."));
     return selection;
   }
 

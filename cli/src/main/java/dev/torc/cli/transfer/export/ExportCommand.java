@@ -1,5 +1,6 @@
 package dev.torc.cli.transfer.export;
 
+import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.cli.transfer.context.ClusterAccess;
@@ -17,15 +18,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Writes the keys and functions of the cluster, or of a backup, as an RDB file. */
 @Command(name = "export", mixinStandardHelpOptions = true, sortOptions = false,
@@ -33,11 +31,8 @@ import picocli.CommandLine.Spec;
         "",
         "A running cluster is read key by key. For the state of one moment, stop the writers or export a backup.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped, and 1 after an error."})
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand extends Subcommand {
   private final NodeStarter starter;
-
-  @Spec
-  private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "FILE", description = "The new file.")
   private Path file;
@@ -59,7 +54,7 @@ public final class ExportCommand implements Callable<Integer> {
     if (Files.exists(file) || !Files.isDirectory(directory)) {
       throw new ConfigException("FILE", file, "a new file in a directory that exists");
     }
-    try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr());
+    try (var report = new TransferReport(out(), err());
         var backup = copies.isEmpty() ? null : BackupNode.start(copies, directory, starter, report);
         var cluster = backup == null ? ClusterAccess.of(node) : backup.access(node.login())) {
       write(cluster, (database, name) -> true, file, report);
