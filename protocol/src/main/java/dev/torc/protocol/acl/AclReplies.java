@@ -6,6 +6,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class AclReplies {
 
   /** ACL USERS. */
   public static RespValue names(UserTable table) {
-    return bulks(List.copyOf(table.users().keySet()));
+    return RespValue.bulks(List.copyOf(table.users().keySet()));
   }
 
   /** ACL GETUSER. */
@@ -47,32 +48,17 @@ public final class AclReplies {
   }
 
   private static RespValue describe(User user) {
-    var pairs = new ArrayList<RespValue>();
-    pairs.add(RespValue.bulk("flags"));
-    pairs.add(new RespValue.SetReply(user.flags().stream().map(RespValue::bulk).toList()));
-    pairs.add(RespValue.bulk("passwords"));
-    pairs.add(bulks(user.passwords()));
-    describe(user.permissions(), pairs);
-    pairs.add(RespValue.bulk("selectors"));
-    pairs.add(RespValue.array(user.selectors().stream().map(selector -> {
-      var of = new ArrayList<RespValue>();
-      describe(selector, of);
-      return (RespValue) new RespValue.MapReply(of);
-    }).toList()));
-    return new RespValue.MapReply(pairs);
+    var fields = new RespMap()
+        .put("flags", new RespValue.SetReply(user.flags().stream().map(RespValue::bulk).toList()))
+        .put("passwords", RespValue.bulks(user.passwords()));
+    var selectors = user.selectors().stream().map(selector -> describe(selector, new RespMap()).build()).toList();
+    return describe(user.permissions(), fields).put("selectors", RespValue.array(selectors)).build();
   }
 
-  private static void describe(Permissions permissions, List<RespValue> pairs) {
-    pairs.add(RespValue.bulk("commands"));
-    pairs.add(RespValue.bulk(permissions.commands().toString()));
-    pairs.add(RespValue.bulk("keys"));
-    pairs.add(RespValue.bulk(Texts.joined(permissions.keyRules(), " ")));
-    pairs.add(RespValue.bulk("channels"));
-    pairs.add(RespValue.bulk(Texts.joined(permissions.channelRules(), " ")));
-  }
-
-  private static RespValue bulks(List<Bytes> texts) {
-    return RespValue.array(texts.stream().map(RespValue::bulk).toList());
+  private static RespMap describe(Permissions permissions, RespMap fields) {
+    return fields.put("commands", permissions.commands().toString())
+        .put("keys", RespValue.bulk(Texts.joined(permissions.keyRules(), " ")))
+        .put("channels", RespValue.bulk(Texts.joined(permissions.channelRules(), " ")));
   }
 
   /** ACL DRYRUN. */

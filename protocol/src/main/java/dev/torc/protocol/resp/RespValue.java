@@ -2,6 +2,7 @@ package dev.torc.protocol.resp;
 
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 
 /**
@@ -178,6 +179,10 @@ public sealed interface RespValue {
 
   static RespValue array(RespValue... items) {
     return new Array(List.of(items));
+  }
+
+  static RespValue bulks(Collection<Bytes> strings) {
+    return new Array(strings.stream().map(RespValue::bulk).toList());
   }
 
   /** @param keysAndValues alternate */

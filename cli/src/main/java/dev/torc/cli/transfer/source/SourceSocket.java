@@ -85,7 +85,7 @@ public final class SourceSocket implements AutoCloseable {
 
   synchronized void send(List<List<Bytes>> commands) throws IOException {
     var out = new RespBuffer();
-    commands.forEach(words -> RespEncoder.encode(RespValue.array(words.stream().map(RespValue::bulk).toList()),
+    commands.forEach(words -> RespEncoder.encode(RespValue.bulks(words),
         RespVersion.RESP2, out));
     socket.getOutputStream().write(out.array(), 0, out.size());
   }

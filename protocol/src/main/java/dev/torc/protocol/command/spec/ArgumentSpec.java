@@ -1,5 +1,6 @@
 package dev.torc.protocol.command.spec;
 
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,17 +76,17 @@ public record ArgumentSpec(String name, String type, String token, boolean optio
   }
 
   public RespValue reply() {
-    var pairs = new ArrayList<RespValue>();
-    add(pairs, "name", RespValue.bulk(name));
-    add(pairs, "type", RespValue.bulk(type));
+    var fields = new RespMap();
+    fields.put("name", name);
+    fields.put("type", type);
     if (parts.isEmpty()) {
-      add(pairs, "display_text", RespValue.bulk(name));
+      fields.put("display_text", name);
     }
     if (type.equals("key")) {
-      add(pairs, "key_spec_index", RespValue.ZERO);
+      fields.put("key_spec_index", RespValue.ZERO);
     }
     if (!token.isEmpty()) {
-      add(pairs, "token", RespValue.bulk(token));
+      fields.put("token", token);
     }
     if (optional || repetition != Repetition.NONE) {
       var flags = new ArrayList<RespValue>();
@@ -98,16 +99,11 @@ public record ArgumentSpec(String name, String type, String token, boolean optio
       if (repetition == Repetition.WITH_TOKEN) {
         flags.add(RespValue.simple("multiple_token"));
       }
-      add(pairs, "flags", RespValue.array(flags));
+      fields.put("flags", RespValue.array(flags));
     }
     if (!parts.isEmpty()) {
-      add(pairs, "arguments", RespValue.array(parts.stream().map(ArgumentSpec::reply).toList()));
+      fields.put("arguments", RespValue.array(parts.stream().map(ArgumentSpec::reply).toList()));
     }
-    return new RespValue.MapReply(List.copyOf(pairs));
-  }
-
-  private static void add(List<RespValue> pairs, String key, RespValue value) {
-    pairs.add(RespValue.bulk(key));
-    pairs.add(value);
+    return fields.build();
   }
 }

@@ -12,9 +12,11 @@ import dev.torc.protocol.command.spec.ArgumentSpec;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeySpec;
 import dev.torc.protocol.command.spec.KeyUse;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -74,44 +76,29 @@ public final class CommandReplies {
   }
 
   private static RespValue docs(List<Bytes> names) {
-    var pairs = new ArrayList<RespValue>();
-    if (names.isEmpty()) {
-      CommandTable.commands().forEach(spec -> addDoc(pairs, spec));
-    }
-    var made = new TreeMap<String, List<RespValue>>();
-    for (var name : names) {
-      var spec = CommandTable.findFullName(name);
-      if (spec != null) {
-        pairs.addAll(made.computeIfAbsent(spec.name(), first -> {
-          var pair = new ArrayList<RespValue>();
-          addDoc(pair, spec);
-          return pair;
-        }));
-      }
-    }
-    return new RespValue.MapReply(List.copyOf(pairs));
+    return docsOf(names.isEmpty()
+        ? CommandTable.commands()
+        : names.stream().map(CommandTable::findFullName).filter(Objects::nonNull).toList());
   }
 
-  static void addDoc(List<RespValue> pairs, CommandSpec spec) {
-    var doc = new ArrayList<RespValue>();
-    for (var entry : List.of(List.of("summary", spec.summary()), List.of("since", spec.since()),
-        List.of("group", spec.group()), List.of("complexity", spec.complexity()))) {
-      doc.add(RespValue.bulk(entry.get(0)));
-      doc.add(RespValue.bulk(entry.get(1)));
-    }
+  private static RespValue docsOf(List<CommandSpec> specs) {
+    var docs = new RespMap();
+    var made = new TreeMap<String, RespValue>();
+    specs.forEach(spec -> docs.put(spec.name(), made.computeIfAbsent(spec.name(), first -> doc(spec))));
+    return docs.build();
+  }
+
+  private static RespValue doc(CommandSpec spec) {
+    var doc = new RespMap().put("summary", spec.summary()).put("since", spec.since()).put("group", spec.group())
+        .put("complexity", spec.complexity());
     var arguments = ArgumentGrammar.parse(spec.grammar());
     if (!arguments.isEmpty()) {
-      doc.add(RespValue.bulk("arguments"));
-      doc.add(RespValue.array(arguments.stream().map(ArgumentSpec::reply).toList()));
+      doc.put("arguments", RespValue.array(arguments.stream().map(ArgumentSpec::reply).toList()));
     }
     if (spec.isContainer()) {
-      var subcommands = new ArrayList<RespValue>();
-      spec.subcommands().forEach(subcommand -> addDoc(subcommands, subcommand));
-      doc.add(RespValue.bulk("subcommands"));
-      doc.add(new RespValue.MapReply(List.copyOf(subcommands)));
+      doc.put("subcommands", docsOf(spec.subcommands()));
     }
-    pairs.add(RespValue.bulk(spec.name()));
-    pairs.add(new RespValue.MapReply(List.copyOf(doc)));
+    return doc.build();
   }
 
   private static RespValue names(NameFilter filter) {
@@ -144,9 +131,7 @@ public final class CommandReplies {
     var keys = List.of("sort", "georadius", "georadiusbymember").contains(spec.name())
         ? spec.keyUses(words).stream().filter(use -> !use.isPattern()).map(use -> words.get(use.at())).toList()
         : spec.keys().keys(words);
-    return keys.isEmpty()
-        ? RespValue.error(Errors.GETKEYS_ARGUMENTS)
-        : RespValue.array(keys.stream().map(RespValue::bulk).toList());
+    return keys.isEmpty() ? RespValue.error(Errors.GETKEYS_ARGUMENTS) : RespValue.bulks(keys);
   }
 
   private static RespValue keysAndFlags(List<Bytes> words) {

@@ -13,6 +13,7 @@ import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.gossip.SharedView;
@@ -20,7 +21,6 @@ import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -118,19 +118,17 @@ public final class AclCommands {
   }
 
   private static RespValue describe(AclLog.Entry entry, long nowMillis) {
-    var pairs = new ArrayList<RespValue>();
-    pairs.addAll(List.of(RespValue.bulk("count"), RespValue.integer(entry.count())));
-    pairs.addAll(
-        List.of(RespValue.bulk("reason"), RespValue.bulk(entry.reason().name().toLowerCase(Locale.ROOT))));
-    pairs.addAll(List.of(RespValue.bulk("context"), RespValue.bulk(entry.moment().name().toLowerCase(Locale.ROOT))));
-    pairs.addAll(List.of(RespValue.bulk("object"), RespValue.bulk(entry.object())));
-    pairs.addAll(List.of(RespValue.bulk("username"), RespValue.bulk(entry.user())));
-    pairs.addAll(List.of(RespValue.bulk("age-seconds"),
-        new RespValue.DoubleReply((nowMillis - entry.firstMillis()) / 1000.0)));
-    pairs.addAll(List.of(RespValue.bulk("client-info"), RespValue.bulk(entry.client())));
-    pairs.addAll(List.of(RespValue.bulk("entry-id"), RespValue.integer(entry.id())));
-    pairs.addAll(List.of(RespValue.bulk("timestamp-created"), RespValue.integer(entry.firstMillis())));
-    pairs.addAll(List.of(RespValue.bulk("timestamp-last-updated"), RespValue.integer(entry.lastMillis())));
-    return new RespValue.MapReply(pairs);
+    var fields = new RespMap();
+    fields.put("count", entry.count());
+    fields.put("reason", entry.reason().name().toLowerCase(Locale.ROOT));
+    fields.put("context", entry.moment().name().toLowerCase(Locale.ROOT));
+    fields.put("object", RespValue.bulk(entry.object()));
+    fields.put("username", RespValue.bulk(entry.user()));
+    fields.put("age-seconds", new RespValue.DoubleReply((nowMillis - entry.firstMillis()) / 1000.0));
+    fields.put("client-info", entry.client());
+    fields.put("entry-id", entry.id());
+    fields.put("timestamp-created", entry.firstMillis());
+    fields.put("timestamp-last-updated", entry.lastMillis());
+    return fields.build();
   }
 }

@@ -10,6 +10,7 @@ import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.option.LevelChange;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
@@ -133,15 +134,10 @@ public final class ConnectionCommands {
     }
     hello.version().ifPresent(session::version);
     hello.name().ifPresent(session::name);
-    return RespValue.map(RespValue.bulk("server"), RespValue.bulk("redis"), RespValue.bulk("version"),
-        RespValue.bulk(RedisVersion.TEXT),
-        RespValue.bulk("proto"), RespValue.integer(session.version().number()), RespValue.bulk("id"),
-        RespValue.integer(session.id),
-        RespValue.bulk("mode"),
-        RespValue.bulk(connection.isSentinel() ? "sentinel" : connection.isStandalone() ? "standalone" : "cluster"),
-        RespValue.bulk("role"), RespValue.bulk("master"),
-        RespValue.bulk("modules"),
-        RespValue.EMPTY_ARRAY);
+    return new RespMap().put("server", "redis").put("version", RedisVersion.TEXT)
+        .put("proto", session.version().number()).put("id", session.id)
+        .put("mode", connection.isSentinel() ? "sentinel" : connection.isStandalone() ? "standalone" : "cluster")
+        .put("role", "master").put("modules", RespValue.EMPTY_ARRAY).build();
   }
 
   /** @param by the command, for ACL LOG */
@@ -178,7 +174,7 @@ public final class ConnectionCommands {
   public RespValue levels(KvCommand.Levels change, ClientSession session) {
     var terms = session.terms();
     if (change.read() instanceof LevelChange.Keep && change.write() instanceof LevelChange.Keep) {
-      return RespValue.map(RespValue.bulk("read"), level(terms.read()), RespValue.bulk("write"), level(terms.write()));
+      return new RespMap().put("read", level(terms.read())).put("write", level(terms.write())).build();
     }
     session.terms(terms.withLevels(changed(terms.read(), change.read()), changed(terms.write(), change.write())));
     return RespValue.OK;

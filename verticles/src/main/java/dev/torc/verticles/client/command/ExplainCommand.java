@@ -1,5 +1,7 @@
 package dev.torc.verticles.client.command;
 
+import static dev.torc.protocol.resp.RespValue.bulk;
+
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Explained.Copy;
@@ -91,7 +93,7 @@ public final class ExplainCommand {
   private static RespValue sibling(Sibling sibling, long now) {
     var content = sibling.content();
     boolean live = content.isLive(now);
-    return RespValue.map(bulk("value"), live ? RespValue.bulk(cut(content.value())) : RespValue.NIL,
+    return RespValue.map(bulk("value"), live ? bulk(cut(content.value())) : RespValue.NIL,
         bulk("length"), RespValue.integer(live ? content.value().size() : 0),
         bulk("ttl"), RespValue.integer(live && content.expiresAtMillis() != Content.NEVER
             ? content.expiresAtMillis() - now
@@ -104,9 +106,5 @@ public final class ExplainCommand {
     return value.size() <= MOST_VALUE_BYTES
         ? value
         : Bytes.of(Arrays.copyOf(value.array(), MOST_VALUE_BYTES));
-  }
-
-  private static RespValue bulk(String text) {
-    return RespValue.bulk(text);
   }
 }

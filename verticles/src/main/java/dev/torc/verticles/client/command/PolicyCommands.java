@@ -11,14 +11,13 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.EventClasses;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.config.ClusterSettings;
 import dev.torc.verticles.gossip.PolicyChange;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -137,21 +136,13 @@ public final class PolicyCommands {
   }
 
   private static RespValue map(Bytes prefix, Policy policy) {
-    var pairs = new ArrayList<RespValue>();
-    add(pairs, "prefix", Optional.of(RespValue.bulk(prefix)));
-    add(pairs, "conflict", policy.conflict().map(kept -> RespValue.bulk(kept.word())));
-    add(pairs, "read", policy.read().map(level -> RespValue.bulk(level.toString())));
-    add(pairs, "write", policy.write().map(level -> RespValue.bulk(level.toString())));
-    policy.replicas().ifPresent(n -> add(pairs, "n", Optional.of(RespValue.integer(n))));
-    add(pairs, "mode", policy.mode().map(mode -> RespValue.bulk(mode.word())));
-    add(pairs, "events", policy.events().map(classes -> RespValue.bulk(classes.letters())));
-    return new RespValue.MapReply(pairs);
-  }
-
-  private static void add(List<RespValue> pairs, String name, Optional<RespValue> value) {
-    value.ifPresent(shown -> {
-      pairs.add(RespValue.bulk(name));
-      pairs.add(shown);
-    });
+    var fields = new RespMap().put("prefix", RespValue.bulk(prefix));
+    policy.conflict().ifPresent(kept -> fields.put("conflict", kept.word()));
+    policy.read().ifPresent(level -> fields.put("read", level.toString()));
+    policy.write().ifPresent(level -> fields.put("write", level.toString()));
+    policy.replicas().ifPresent(n -> fields.put("n", n));
+    policy.mode().ifPresent(mode -> fields.put("mode", mode.word()));
+    policy.events().ifPresent(classes -> fields.put("events", classes.letters()));
+    return fields.build();
   }
 }

@@ -7,6 +7,7 @@ import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.Decimal;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientRegistry;
@@ -16,7 +17,6 @@ import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.security.PeerTls;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,16 +88,15 @@ public final class RuntimeSettings {
 
   /** @param isStandalone whether the port of the client looks like a Redis server without a cluster */
   public RespValue matching(List<Glob> patterns, boolean isStandalone) {
-    var pairs = new ArrayList<RespValue>();
+    var found = new RespMap();
     var matcher = new GlobMatcher();
     values.forEach((name, value) -> {
       var text = Bytes.of(name);
       if (!matcher.isExhausted() && patterns.stream().anyMatch(pattern -> matcher.matchesAnyCase(pattern, text))) {
-        pairs.add(RespValue.bulk(name));
-        pairs.add(RespValue.bulk(isStandalone && name.equals(CLUSTER) ? "no" : value.get()));
+        found.put(name, isStandalone && name.equals(CLUSTER) ? "no" : value.get());
       }
     });
-    return matcher.orError(new RespValue.MapReply(pairs));
+    return matcher.orError(found.build());
   }
 
   /** The error if one of the settings cannot be changed so. */

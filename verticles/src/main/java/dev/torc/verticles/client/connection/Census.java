@@ -45,7 +45,7 @@ public final class Census {
         var question = new Question(asked.kind(), asked.pattern().orElse(ANY), List.of());
         yield isAnswerable(question)
             ? count(question, cluster)
-                .thenApply(found -> RespValue.array(found.keySet().stream().map(RespValue::bulk).toList()))
+                .thenApply(found -> RespValue.bulks(found.keySet()))
             : CompletableFuture.completedFuture(GlobMatcher.error());
       }
       case PubSubCommand.Listeners asked when asked.channels().isEmpty() ->

@@ -17,7 +17,6 @@ import dev.torc.protocol.resp.RespVersion;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -195,7 +194,7 @@ public final class Tracker {
       flags.add("broken_redirect");
     }
     return RespValue.map(RespValue.bulk("flags"), new RespValue.SetReply(flags.stream().map(RespValue::bulk).toList()),
-        RespValue.bulk("redirect"), RespValue.integer(redirect()), RespValue.bulk("prefixes"), bulks(prefixes));
+        RespValue.bulk("redirect"), RespValue.integer(redirect()), RespValue.bulk("prefixes"), RespValue.bulks(prefixes));
   }
 
   /** The flags for CLIENT LIST. From any thread. */
@@ -314,12 +313,12 @@ public final class Tracker {
     var byPrefix = new LinkedHashMap<Bytes, Set<Bytes>>();
     for (var invalid : due) {
       if (invalid.prefix.isEmpty()) {
-        send(invalid.name.map(name -> bulks(List.of(name))).orElse(RespValue.NIL));
+        send(invalid.name.map(name -> RespValue.bulks(List.of(name))).orElse(RespValue.NIL));
       } else if (identity.isUnrestricted() || identity.user().mayRead(invalid.name.orElseThrow())) {
         byPrefix.computeIfAbsent(invalid.prefix.get(), first -> new LinkedHashSet<>()).add(invalid.name.orElseThrow());
       }
     }
-    byPrefix.values().forEach(names -> send(bulks(names)));
+    byPrefix.values().forEach(names -> send(RespValue.bulks(names)));
     return !due.isEmpty();
   }
 
@@ -361,9 +360,5 @@ public final class Tracker {
             .push(new RespValue.Push(List.of(RespValue.bulk("tracking-redir-broken"), RespValue.integer(id))));
       }
     }
-  }
-
-  private static RespValue bulks(Collection<Bytes> names) {
-    return RespValue.array(names.stream().map(RespValue::bulk).toList());
   }
 }

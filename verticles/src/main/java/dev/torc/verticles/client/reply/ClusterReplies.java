@@ -6,6 +6,7 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotMap;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.time.SystemClock;
@@ -167,16 +168,13 @@ public final class ClusterReplies {
 
   private static RespValue shardNode(Member member, ClusterView current, LocalEnd end) {
     var host = NodeNames.host(member, current.self(), end);
-    var fields = new ArrayList<RespValue>(List.of(
-        RespValue.bulk("id"), RespValue.bulk(NodeNames.id(member.id())),
-        RespValue.bulk("port"), RespValue.integer(NodeNames.port(member, end))));
+    var fields = new RespMap().put("id", NodeNames.id(member.id())).put("port", NodeNames.port(member, end));
     if (member.ports().tls() != 0) {
-      fields.addAll(List.of(RespValue.bulk("tls-port"), RespValue.integer(member.ports().tls())));
+      fields.put("tls-port", member.ports().tls());
     }
-    fields.addAll(List.of(RespValue.bulk("ip"), RespValue.bulk(host), RespValue.bulk("endpoint"), RespValue.bulk(host),
-        RespValue.bulk("role"), RespValue.bulk("master"), RespValue.bulk("replication-offset"), RespValue.ZERO,
-        RespValue.bulk("health"), RespValue.bulk(current.isAlive(member.id()) ? "online" : "failed")));
-    return new RespValue.MapReply(fields);
+    fields.put("ip", host).put("endpoint", host).put("role", "master").put("replication-offset", 0)
+        .put("health", current.isAlive(member.id()) ? "online" : "failed");
+    return fields.build();
   }
 
   private RespValue makeSlots(ClusterView current, LocalEnd end) {

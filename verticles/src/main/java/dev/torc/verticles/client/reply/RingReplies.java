@@ -9,6 +9,7 @@ import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.gossip.ClusterView;
@@ -46,17 +47,14 @@ public final class RingReplies {
     if (current != nodesView || !end.equals(nodesEnd)) {
       describeNodes(current, end);
     }
-    var fields = new ArrayList<>(List.of(RespValue.bulk("time"), RespValue.integer(wallMillis.getAsLong()),
-        RespValue.bulk("data-center"), RespValue.bulk(current.self().dataCenter()),
-        RespValue.bulk("version"), RespValue.bulk(version), RespValue.bulk("cluster"),
-        RespValue.bulk(Long.toHexString(current.ring().cluster())),
-        RespValue.bulk("name"), RespValue.bulk(current.self().name()),
-        RespValue.bulk("format"), RespValue.integer(current.format())));
+    var fields = new RespMap().put("time", wallMillis.getAsLong()).put("data-center", current.self().dataCenter())
+        .put("version", RespValue.bulk(version)).put("cluster", Long.toHexString(current.ring().cluster()))
+        .put("name", current.self().name()).put("format", current.format());
     if (!known.equals(version)) {
       slots = slots == null ? slots(current) : slots;
-      fields.addAll(List.of(RespValue.bulk("nodes"), nodes, RespValue.bulk("slots"), slots));
+      fields.put("nodes", nodes).put("slots", slots);
     }
-    return new RespValue.MapReply(fields);
+    return fields.build();
   }
 
   /** The version is a hash, so it is the same at all nodes that have the same view. */
@@ -73,12 +71,9 @@ public final class RingReplies {
 
   private static RespValue node(Member member, ClusterView current, LocalEnd end) {
     var host = NodeNames.host(member, current.self(), end);
-    return RespValue.map(RespValue.bulk("name"), RespValue.bulk(member.name()),
-        RespValue.bulk("host"), RespValue.bulk(Address.isWildcard(host) ? "" : host),
-        RespValue.bulk("port"), RespValue.integer(end.isSecure() ? NodeNames.port(member, end) : member.clientPort()),
-        RespValue.bulk("zone"), RespValue.bulk(member.zone()),
-        RespValue.bulk("data-center"), RespValue.bulk(member.dataCenter()),
-        RespValue.bulk("state"), RespValue.bulk(state(member, current)));
+    return new RespMap().put("name", member.name()).put("host", Address.isWildcard(host) ? "" : host)
+        .put("port", end.isSecure() ? NodeNames.port(member, end) : member.clientPort()).put("zone", member.zone())
+        .put("data-center", member.dataCenter()).put("state", state(member, current)).build();
   }
 
   private static String state(Member member, ClusterView current) {

@@ -39,7 +39,7 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
           : RespValue.error("NOGOODSLAVE no other node is fit to serve clients");
       case ID -> RespValue.bulk(NodeNames.id(view.self().id()));
       case ROLE -> RespValue.array(RespValue.bulk("sentinel"),
-          RespValue.array(masters.names().stream().map(RespValue::bulk).toList()));
+          RespValue.bulks(masters.names()));
       case INFO -> info(masters, now);
     };
   }

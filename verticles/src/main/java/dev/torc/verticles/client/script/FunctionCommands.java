@@ -21,6 +21,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibraries;
 import dev.torc.script.FunctionLibrary;
@@ -30,7 +31,6 @@ import dev.torc.script.host.ScriptFlag;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
@@ -292,29 +292,26 @@ final class FunctionCommands {
   }
 
   private static RespValue described(FunctionLibrary library, boolean withCode) {
-    var pairs = new ArrayList<>(List.of(RespValue.bulk("library_name"), RespValue.bulk(library.name()),
-        RespValue.bulk("engine"), RespValue.bulk("LUA"), RespValue.bulk("functions"),
-        RespValue.array(library.functions().stream().map(FunctionCommands::described).toList())));
+    var pairs = new RespMap().put("library_name", library.name()).put("engine", "LUA")
+        .put("functions", RespValue.array(library.functions().stream().map(FunctionCommands::described).toList()));
     if (withCode) {
-      pairs.add(RespValue.bulk("library_code"));
-      pairs.add(RespValue.bulk(library.text()));
+      pairs.put("library_code", RespValue.bulk(library.text()));
     }
-    return new RespValue.MapReply(pairs);
+    return pairs.build();
   }
 
   private static RespValue described(FunctionLibrary.Function function) {
-    return new RespValue.MapReply(List.of(RespValue.bulk("name"), RespValue.bulk(function.name()),
-        RespValue.bulk("description"), function.description().map(RespValue::bulk).orElse(RespValue.NIL),
-        RespValue.bulk("flags"),
-        new RespValue.SetReply(
-            function.flags().stream().<RespValue>map(flag -> RespValue.simple(flag.word())).toList())));
+    return new RespMap().put("name", function.name())
+        .put("description", function.description().map(RespValue::bulk).orElse(RespValue.NIL))
+        .put("flags", new RespValue.SetReply(
+            function.flags().stream().<RespValue>map(flag -> RespValue.simple(flag.word())).toList()))
+        .build();
   }
 
   private static RespValue stats(FunctionLibraries libraries) {
-    var lua = new RespValue.MapReply(List.of(RespValue.bulk("libraries_count"),
-        RespValue.integer(libraries.all().size()), RespValue.bulk("functions_count"),
-        RespValue.integer(libraries.functions())));
-    return new RespValue.MapReply(List.of(RespValue.bulk("running_script"), RespValue.NIL, RespValue.bulk("engines"),
-        new RespValue.MapReply(List.of(RespValue.bulk("LUA"), lua))));
+    var lua = new RespMap().put("libraries_count", libraries.all().size()).put("functions_count", libraries.functions())
+        .build();
+    return new RespMap().put("running_script", RespValue.NIL)
+        .put("engines", new RespMap().put("LUA", lua).build()).build();
   }
 }

@@ -1,13 +1,12 @@
 package dev.torc.verticles.client.server;
 
 import dev.torc.engine.EngineFigures;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.meter.ProcessFigures;
 import dev.torc.verticles.loop.ByteBudget;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.stream.Stream;
 
 /**
  * The memory of this node at one moment, for INFO and MEMORY STATS.
@@ -47,7 +46,7 @@ public record MemoryUse(long heapBytes, long memtableBytes, long blockCacheBytes
 
   /** MEMORY STATS, with the names of Redis where they apply. */
   RespValue stats(NodeState node) {
-    var figures = new LinkedHashMap<String, Long>();
+    var figures = new RespMap();
     figures.put("peak.allocated", peakBytes);
     figures.put("total.allocated", usedBytes());
     figures.put("clients.normal", clientBytes);
@@ -57,8 +56,7 @@ public record MemoryUse(long heapBytes, long memtableBytes, long blockCacheBytes
     figures.put("torc.memtables", memtableBytes);
     figures.put("torc.block-cache", blockCacheBytes);
     figures.put("torc.tracking", node.clients().trackers().figures().bytes());
-    return new RespValue.MapReply(figures.entrySet().stream()
-        .flatMap(figure -> Stream.of(RespValue.bulk(figure.getKey()), RespValue.integer(figure.getValue()))).toList());
+    return figures.build();
   }
 
   /** Such as {@code 512B} or {@code 1.50M}. */

@@ -7,13 +7,12 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.meter.SlowCommand;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,40 +68,38 @@ public final class TimeReports {
 
   private static RespValue details(AtNode at, User user) {
     var times = at.entry.times();
-    var fields = new LinkedHashMap<String, RespValue>();
-    fields.put("node", RespValue.bulk(at.node));
-    fields.put("id", RespValue.integer(at.entry.id()));
-    fields.put("time_ms", RespValue.integer(at.entry.endedAtMillis()));
+    var fields = new RespMap();
+    fields.put("node", at.node);
+    fields.put("id", at.entry.id());
+    fields.put("time_ms", at.entry.endedAtMillis());
     fields.put("command", words(at.entry, user));
-    fields.put("client", RespValue.bulk(at.entry.address()));
+    fields.put("client", at.entry.address());
     fields.put("client_name", RespValue.bulk(at.entry.name()));
-    fields.put("total_usec", RespValue.integer(times.micros()));
-    fields.put("queue_usec", RespValue.integer(times.queueMicros()));
-    fields.put("execution_usec", RespValue.integer(times.executionMicros()));
-    fields.put("replicas_usec", RespValue.integer(times.replicasMicros()));
-    fields.put("disk_usec", RespValue.integer(times.diskMicros()));
-    fields.put("retries_usec", RespValue.integer(times.retryMicros()));
-    fields.put("retries", RespValue.integer(times.retries()));
-    return new RespValue.MapReply(
-        fields.entrySet().stream().flatMap(it -> Stream.of(RespValue.bulk(it.getKey()), it.getValue())).toList());
+    fields.put("total_usec", times.micros());
+    fields.put("queue_usec", times.queueMicros());
+    fields.put("execution_usec", times.executionMicros());
+    fields.put("replicas_usec", times.replicasMicros());
+    fields.put("disk_usec", times.diskMicros());
+    fields.put("retries_usec", times.retryMicros());
+    fields.put("retries", times.retries());
+    return fields.build();
   }
 
   private static RespValue words(SlowCommand entry, User user) {
-    return RespValue.array(entry.command().wordsFor(user).stream().map(RespValue::bulk).toList());
+    return RespValue.bulks(entry.command().wordsFor(user));
   }
 
   /** @param names empty for all. A container stands for its subcommands */
   RespValue histograms(List<Bytes> names) {
     var wanted = names.stream().map(CommandTable::findFullName).filter(Objects::nonNull).map(CommandSpec::name)
         .collect(Collectors.toSet());
-    var pairs = new ArrayList<RespValue>();
+    var histograms = new RespMap();
     node.meters().durations().forEach((name, durations) -> {
       if (names.isEmpty() || wanted.contains(name) || wanted.contains(name.replaceFirst("[|].*", ""))) {
-        pairs.add(RespValue.bulk(name));
-        pairs.add(histogram(durations.byDoublings()));
+        histograms.put(name, histogram(durations.byDoublings()));
       }
     });
-    return new RespValue.MapReply(pairs);
+    return histograms.build();
   }
 
   private static RespValue histogram(Map<Long, Long> sums) {
