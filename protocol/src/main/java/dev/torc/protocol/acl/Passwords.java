@@ -1,7 +1,6 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -57,12 +56,8 @@ public final class Passwords {
     return rules.stream().map(rule -> {
       boolean isAdded = rule.size() > 0 && rule.at(0) == '>';
       return isAdded || rule.size() > 0 && rule.at(0) == '<'
-          ? Bytes.of((isAdded ? "#" : "!") + text(hash(rule.slice(1, rule.size()))))
+          ? Bytes.of((isAdded ? "#" : "!") + hash(rule.slice(1, rule.size())).text())
           : rule;
     }).toList();
-  }
-
-  private static String text(Bytes hash) {
-    return new String(hash.array(), StandardCharsets.US_ASCII);
   }
 }

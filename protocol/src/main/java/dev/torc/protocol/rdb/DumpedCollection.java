@@ -192,17 +192,13 @@ final class DumpedCollection {
   }
 
   private static DumpedElement scored(Bytes member, double score) {
-    if (Double.isNaN(score)) {
-      throw RdbReader.malformed();
-    }
+    RdbReader.check(!Double.isNaN(score));
     return new DumpedElement(member, StoredScore.of(score));
   }
 
   private static List<DumpedElement> elements(ValueType type, List<Bytes> strings) {
     boolean arePairs = type == ValueType.HASH || type == ValueType.SORTED_SET;
-    if (arePairs && strings.size() % 2 == 1) {
-      throw RdbReader.malformed();
-    }
+    RdbReader.check(!arePairs || strings.size() % 2 == 0);
     var elements = new ArrayList<DumpedElement>();
     for (int i = 0; i < strings.size(); i += arePairs ? 2 : 1) {
       elements.add(switch (type) {
@@ -217,9 +213,7 @@ final class DumpedCollection {
 
   /** Fields, each with its value and the time of its expiry, which is 0 if it has none. */
   private static List<DumpedElement> withExpiries(List<Bytes> strings) {
-    if (strings.size() % 3 != 0) {
-      throw RdbReader.malformed();
-    }
+    RdbReader.check(strings.size() % 3 == 0);
     var elements = new ArrayList<DumpedElement>();
     for (int i = 0; i < strings.size(); i += 3) {
       long expiry = Decimal.parse(strings.get(i + 2)).orElseThrow(RdbReader::malformed);

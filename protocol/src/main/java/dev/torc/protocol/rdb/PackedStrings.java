@@ -68,9 +68,7 @@ final class PackedStrings {
         case 0xf0 -> number(in, 3);
         case 0xfe -> number(in, 1);
         default -> {
-          if (first < 0xf1 || first > 0xfd) {
-            throw RdbReader.malformed();
-          }
+          RdbReader.check(first >= 0xf1 && first <= 0xfd);
           yield in.text(first - 0xf1);
         }
       };
@@ -139,9 +137,7 @@ final class PackedStrings {
       case 0xf3 -> number(in, 4);
       case 0xf4 -> number(in, 8);
       default -> {
-        if (first >= 0xf0) {
-          throw RdbReader.malformed();
-        }
+        RdbReader.check(first < 0xf0);
         yield in.bytes((first & 0x0f) << 8 | in.u8());
       }
     };

@@ -219,9 +219,7 @@ final class RdbReader {
     if (!has(packed)) {
       skip(packed);
     }
-    if (size < 1 || size > Lzf.MOST_TIMES * packed) {
-      throw malformed();
-    }
+    check(size >= 1 && size <= Lzf.MOST_TIMES * packed);
     take(size);
     skip(packed);
     return Bytes.of(Lzf.expand(in, at - (int) packed, at, (int) size).orElseThrow(RdbReader::malformed));
@@ -259,9 +257,7 @@ final class RdbReader {
     int more = first < 0x40
         ? 0
         : first < 0x80 ? 1 : first == DumpPayload.SIZE32 ? 4 : first == DumpPayload.SIZE64 ? 8 : -1;
-    if (more < 0) {
-      throw malformed();
-    }
+    check(more >= 0);
     long size = first < 0x80 ? first & 0x3f : 0;
     for (int i = 0; i < more; i++) {
       size = size << 8 | u8();

@@ -2,6 +2,7 @@ package dev.torc.protocol.resp;
 
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -195,7 +196,7 @@ public final class RespDecoder {
       if (end - at < bulkLength + 2) {
         return false;
       }
-      words.add(copy(at, bulkLength));
+      words.add(Bytes.of(Arrays.copyOfRange(buffer, at, at + bulkLength)));
       wordsBytes += bulkLength + WORD_OVERHEAD_BYTES;
       moveTo(at + bulkLength + 2);
       bulkLength = NO_BULK;
@@ -270,11 +271,5 @@ public final class RespDecoder {
   private void moveTo(int position) {
     at = position;
     scanned = position;
-  }
-
-  private Bytes copy(int from, int length) {
-    var word = new byte[length];
-    System.arraycopy(buffer, from, word, 0, length);
-    return Bytes.of(word);
   }
 }

@@ -162,41 +162,29 @@ final class Lexer {
 
   private int readToken() {
     int first = current;
-    switch (first) {
+    return switch (first) {
       case '[' -> {
         int level = bracket();
         if (level >= 0) {
           readLong(level, true);
-          return TokenKind.STRING;
+          yield TokenKind.STRING;
         }
         if (level == UNFINISHED) {
           throw error("invalid long string delimiter", TokenKind.STRING);
         }
-        return '[';
+        yield '[';
       }
-      case '=' -> {
-        return pair('=', TokenKind.EQUAL);
-      }
-      case '<' -> {
-        return pair('<', TokenKind.AT_MOST);
-      }
-      case '>' -> {
-        return pair('>', TokenKind.AT_LEAST);
-      }
-      case '~' -> {
-        return pair('~', TokenKind.UNEQUAL);
-      }
+      case '=' -> pair('=', TokenKind.EQUAL);
+      case '<' -> pair('<', TokenKind.AT_MOST);
+      case '>' -> pair('>', TokenKind.AT_LEAST);
+      case '~' -> pair('~', TokenKind.UNEQUAL);
       case '"', '\'' -> {
         readString(first);
-        return TokenKind.STRING;
+        yield TokenKind.STRING;
       }
-      case '.' -> {
-        return readDots();
-      }
-      default -> {
-        return readOther(first);
-      }
-    }
+      case '.' -> readDots();
+      default -> readOther(first);
+    };
   }
 
   private int pair(int alone, int withEqual) {

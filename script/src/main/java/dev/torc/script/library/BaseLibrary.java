@@ -89,10 +89,7 @@ final class BaseLibrary {
     if (!(result instanceof Object[] all)) {
       return new Object[] {first, result};
     }
-    var joined = new Object[all.length + 1];
-    joined[0] = first;
-    System.arraycopy(all, 0, joined, 1, all.length);
-    return joined;
+    return Machine.withFirst(first, all, 0, all.length);
   }
 
   /** As in Redis, the error of a command is its text here, not a table. */

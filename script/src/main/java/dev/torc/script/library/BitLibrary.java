@@ -3,6 +3,7 @@ package dev.torc.script.library;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.value.LuaTable;
 import java.util.Locale;
+import java.util.function.IntBinaryOperator;
 
 /** The table {@code bit}: operations on the lower 32 bits of a number. The results have a sign. */
 final class BitLibrary {
@@ -12,12 +13,6 @@ final class BitLibrary {
   private static final int MAX_DIGITS = 8;
 
   private BitLibrary() {}
-
-  /** An operation on two integers. */
-  @FunctionalInterface
-  private interface Operation {
-    int apply(int a, int b);
-  }
 
   static LuaTable table() {
     return new LibraryTable("bit", 12)
@@ -40,16 +35,16 @@ final class BitLibrary {
     return (int) Double.doubleToRawLongBits(in.number(argument) + ROUNDING);
   }
 
-  private static Object all(Arguments in, Operation operation) {
+  private static Object all(Arguments in, IntBinaryOperator operation) {
     int result = bits(in, 1);
     for (int i = in.size(); i > 1; i--) {
-      result = operation.apply(result, bits(in, i));
+      result = operation.applyAsInt(result, bits(in, i));
     }
     return (double) result;
   }
 
-  private static Object shift(Arguments in, Operation operation) {
-    return (double) operation.apply(bits(in, 1), bits(in, 2) & SHIFT_MASK);
+  private static Object shift(Arguments in, IntBinaryOperator operation) {
+    return (double) operation.applyAsInt(bits(in, 1), bits(in, 2) & SHIFT_MASK);
   }
 
   /** A negative number of digits stands for capital letters. */

@@ -1,6 +1,7 @@
 package dev.torc.script.library;
 
 import dev.torc.script.value.NumberScanner;
+import java.util.HexFormat;
 
 /** The classes of chars, as C knows them without a locale. */
 final class CharClass {
@@ -16,10 +17,6 @@ final class CharClass {
 
   static boolean isLetter(int c) {
     return isLower(c | 0x20) && c < 0x80;
-  }
-
-  private static boolean isHexadecimal(int c) {
-    return NumberScanner.isDigit(c) || (c | 0x20) >= 'a' && (c | 0x20) <= 'f';
   }
 
   private static boolean isControl(int c) {
@@ -50,7 +47,7 @@ final class CharClass {
       case 's' -> isIn = NumberScanner.isSpace(c);
       case 'u' -> isIn = isUpper(c);
       case 'w' -> isIn = isLetter(c) || NumberScanner.isDigit(c);
-      case 'x' -> isIn = isHexadecimal(c);
+      case 'x' -> isIn = HexFormat.isHexDigit(c);
       case 'z' -> isIn = c == 0;
       default -> {
         return name == c;

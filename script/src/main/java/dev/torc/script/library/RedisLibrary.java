@@ -65,7 +65,7 @@ final class RedisLibrary {
     return Replies.error("ERR " + message, in.memory());
   }
 
-  private static LuaError raised(Arguments in, String message) {
+  static LuaError raised(Arguments in, String message) {
     return new LuaError(error(in, message));
   }
 

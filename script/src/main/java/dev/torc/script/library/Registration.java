@@ -1,9 +1,10 @@
 package dev.torc.script.library;
 
+import static dev.torc.script.library.RedisLibrary.raised;
+
 import dev.torc.protocol.Bytes;
 import dev.torc.script.host.ScriptFlag;
 import dev.torc.script.machine.Arguments;
-import dev.torc.script.machine.LuaError;
 import dev.torc.script.value.LuaFunction;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
@@ -26,19 +27,19 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
   /** The body of {@code redis.register_function}. */
   static Object register(Arguments in) {
     if (RunState.of(in).isLoaded) {
-      throw error(in, "redis.register_function can only be called on FUNCTION LOAD command");
+      throw raised(in, "redis.register_function can only be called on FUNCTION LOAD command");
     }
     if (in.size() < 1 || in.size() > 2) {
-      throw error(in, "wrong number of arguments to redis.register_function");
+      throw raised(in, "wrong number of arguments to redis.register_function");
     }
     var made = in.size() == 1 ? named(in) : placed(in);
     if (!isName(made.name)) {
-      throw error(in, WRONG_NAME);
+      throw raised(in, WRONG_NAME);
     }
     var all = RunState.of(in).functions;
     in.machine().spendOnBytes((long) all.size() * made.name.length());
     if (all.stream().anyMatch(other -> other.name.equals(made.name))) {
-      throw error(in, "Function already exists in the library");
+      throw raised(in, "Function already exists in the library");
     }
     all.add(made);
     return Arguments.results();
@@ -47,14 +48,14 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
   private static Registration placed(Arguments in) {
     var name = text(in, in.at(1), "first argument to redis.register_function must be a string");
     if (!(in.at(2) instanceof LuaFunction body)) {
-      throw error(in, "second argument to redis.register_function must be a function");
+      throw raised(in, "second argument to redis.register_function must be a function");
     }
     return new Registration(name.text(), Optional.empty(), EnumSet.noneOf(ScriptFlag.class), body);
   }
 
   private static Registration named(Arguments in) {
     if (!(in.at(1) instanceof LuaTable table)) {
-      throw error(in, "calling redis.register_function with a single argument is only applicable to Lua table "
+      throw raised(in, "calling redis.register_function with a single argument is only applicable to Lua table "
           + "(representing named arguments).");
     }
     LuaString name = null;
@@ -71,32 +72,32 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
             text(in, value, "description argument given to redis.register_function must be a string").toBytes());
         case "callback" -> {
           if (!(value instanceof LuaFunction function)) {
-            throw error(in, "callback argument given to redis.register_function must be a function");
+            throw raised(in, "callback argument given to redis.register_function must be a function");
           }
           body = function;
         }
         case "flags" -> flags = flags(in, value);
-        default -> throw error(in, "unknown argument given to redis.register_function");
+        default -> throw raised(in, "unknown argument given to redis.register_function");
       }
     }
     if (name == null) {
-      throw error(in, "redis.register_function must get a function name argument");
+      throw raised(in, "redis.register_function must get a function name argument");
     }
     if (body == null) {
-      throw error(in, "redis.register_function must get a callback argument");
+      throw raised(in, "redis.register_function must get a callback argument");
     }
     return new Registration(name.text(), description, flags, body);
   }
 
   private static Set<ScriptFlag> flags(Arguments in, Object value) {
     if (!(value instanceof LuaTable words)) {
-      throw error(in, "flags argument to redis.register_function must be a table representing function flags");
+      throw raised(in, "flags argument to redis.register_function must be a table representing function flags");
     }
     var flags = EnumSet.noneOf(ScriptFlag.class);
     for (int i = 1; words.get(i) != null; i++) {
       in.machine().spend(1);
       flags.add(ScriptFlag.find(text(in, words.get(i), "unknown flag given").text(), false)
-          .orElseThrow(() -> error(in, "unknown flag given")));
+          .orElseThrow(() -> raised(in, "unknown flag given")));
     }
     return flags;
   }
@@ -104,12 +105,8 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
   private static LuaString text(Arguments in, Object value, String otherwise) {
     var text = value instanceof LuaString || value instanceof Double ? in.machine().operators().toText(value) : null;
     if (text == null) {
-      throw error(in, otherwise);
+      throw raised(in, otherwise);
     }
     return text;
-  }
-
-  private static LuaError error(Arguments in, String message) {
-    return new LuaError(Replies.error("ERR " + message, in.memory()));
   }
 }

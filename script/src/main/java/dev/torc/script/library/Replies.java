@@ -63,7 +63,7 @@ public final class Replies {
       case RespValue.MapReply map -> three
           ? tagged(MAP, pairs(map.keysAndValues(), version, memory), memory)
           : list(map.keysAndValues(), version, memory);
-      case RespValue.Pairs pairs -> list(three ? arrays(pairs) : pairs.firstsAndSeconds(), version, memory);
+      case RespValue.Pairs pairs -> list(three ? pairs.nested() : pairs.firstsAndSeconds(), version, memory);
       case RespValue.Keyed keyed -> toLua(keyed.in(version), version, memory);
       case RespValue.SetReply set -> three
           ? tagged(SET, members(set.items(), version, memory), memory)
@@ -80,14 +80,6 @@ public final class Replies {
       case RespValue.Several several -> throw new IllegalArgumentException("scripts listen to no channel");
       case RespValue.BooleanReply truth -> three ? (Object) truth.value() : (Object) (truth.value() ? 1.0 : 0.0);
     };
-  }
-
-  private static List<RespValue> arrays(RespValue.Pairs pairs) {
-    var arrays = new ArrayList<RespValue>();
-    for (int i = 0; i < pairs.firstsAndSeconds().size(); i += 2) {
-      arrays.add(RespValue.array(pairs.firstsAndSeconds().subList(i, i + 2)));
-    }
-    return arrays;
   }
 
   private static LuaString text(String text, Memory memory) {

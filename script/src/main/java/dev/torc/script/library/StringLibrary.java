@@ -9,6 +9,7 @@ import dev.torc.script.value.LuaTable;
 import dev.torc.script.value.NumberScanner;
 import dev.torc.script.value.TextBuilder;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /** The table {@code string}. */
 final class StringLibrary {
@@ -88,18 +89,12 @@ final class StringLibrary {
     throw in.error("unable to dump given function");
   }
 
-  /** The function for each byte. */
-  @FunctionalInterface
-  private interface Change {
-    int of(int octet);
-  }
-
-  private static Object changed(Arguments in, Change change) {
+  private static Object changed(Arguments in, IntUnaryOperator change) {
     var text = in.text(1);
     in.machine().spendOnBytes(text.size());
     byte[] octets = LuaString.allocate(text.size(), in.memory());
     for (int i = 0; i < octets.length; i++) {
-      octets[i] = (byte) change.of(text.at(i));
+      octets[i] = (byte) change.applyAsInt(text.at(i));
     }
     return LuaString.ofAllocated(octets);
   }

@@ -65,9 +65,7 @@ final class Frame extends Tracked {
     }
     int given = Math.min(wanted, results.length);
     System.arraycopy(results, 0, registers, from, given);
-    for (int i = given; i < wanted; i++) {
-      registers[from + i] = null;
-    }
+    Arrays.fill(registers, from + given, from + wanted, null);
   }
 
   /** The values in the registers from {@code from} on, and the open results after them. */

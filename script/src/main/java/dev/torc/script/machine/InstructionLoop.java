@@ -8,6 +8,7 @@ import dev.torc.script.value.LuaFunction;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
 import dev.torc.script.value.Memory;
+import java.util.Arrays;
 
 /**
  * Executes the instructions of the script. The common cases, such as the sum of two numbers, are here.
@@ -196,7 +197,7 @@ final class InstructionLoop {
           }
           case Opcode.CLOSE -> call.close(a);
           case Opcode.CLOSURE -> at = makeClosure(call, a, prototype.function(i >>> 14), at);
-          default -> readFurther(call, a, (i >>> 23) - 1);
+          default -> call.deliver(call.further, a, (i >>> 23) - 1);
         }
       }
     }
@@ -263,9 +264,7 @@ final class InstructionLoop {
     if (count == 0) {
       return Frame.NOTHING;
     }
-    var results = new Object[count];
-    System.arraycopy(call.registers, from, results, 0, count);
-    return results;
+    return Arrays.copyOfRange(call.registers, from, from + count);
   }
 
   private void prepareLoop(Object[] r, int a) {
@@ -342,10 +341,5 @@ final class InstructionLoop {
     }
     call.registers[a] = closure;
     return at + closure.upvalues.length;
-  }
-
-  /** @param wanted -1 for all */
-  private static void readFurther(Frame call, int a, int wanted) {
-    call.deliver(call.further, a, wanted);
   }
 }

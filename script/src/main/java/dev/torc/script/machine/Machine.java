@@ -203,15 +203,14 @@ public final class Machine {
 
   /** What a call of a value that is no function runs. */
   Object callHandler(Object value, int register) {
-    var metatable = operators.metatable(value);
-    Object handler = metatable == null ? null : metatable.get(Event.CALL);
+    Object handler = operators.handler(value, Event.CALL);
     if (handler instanceof LuaFunction) {
       return handler;
     }
     throw faults.ofType("call", value, register);
   }
 
-  static Object[] withFirst(Object first, Object[] values, int from, int count) {
+  public static Object[] withFirst(Object first, Object[] values, int from, int count) {
     var all = new Object[count + 1];
     all[0] = first;
     System.arraycopy(values, from, all, 1, count);

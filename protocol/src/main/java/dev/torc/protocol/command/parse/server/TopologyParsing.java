@@ -21,7 +21,7 @@ public final class TopologyParsing {
       return new Topology(TopologyVerb.SHOW, Bytes.EMPTY, 0, false);
     }
     var rest = words.subList(2, words.size());
-    var verb = verb(words.get(1));
+    var verb = Words.oneOf(words.get(1), TopologyVerb.values(), Errors.SYNTAX);
     int expected = switch (verb) {
       case SHOW, ACCEPTLOSS -> 0;
       case WEIGHT -> 2;
@@ -43,14 +43,5 @@ public final class TopologyParsing {
           Words.between("REPLICAS", rest.get(expected - 1), expected == 2 ? 0 : 1, KvOptions.MOST_REPLICAS), isForced);
       case PACE -> new Topology(verb, Bytes.EMPTY, Words.between("PACE", rest.getFirst(), 0, MOST_BYTES), isForced);
     };
-  }
-
-  private static TopologyVerb verb(Bytes word) {
-    for (var verb : TopologyVerb.values()) {
-      if (word.isWord(verb.name())) {
-        return verb;
-      }
-    }
-    throw Words.syntax();
   }
 }
