@@ -8,6 +8,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.FormerLayout;
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.files.MetadataBackup;
@@ -27,6 +28,8 @@ import java.util.Optional;
 record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users,
     Runnable keepIdentity) implements Keeping {
   static final String TOPOLOGY = StartFiles.TOPOLOGY;
+  /** The file of policies that clients set at run time. The next start reads it. */
+  static final String POLICIES = "policies";
   static final String FORMER_LAYOUT = "former-layout";
   private static final String VOTES = MetadataBackup.VOTES;
 
@@ -59,7 +62,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
 
   @Override
   public void policies(PolicyTable policies) {
-    engine.save(PoliciesFile.NAME, PoliciesFile.encode(policies));
+    engine.save(POLICIES, PolicyCodec.encode(policies));
   }
 
   @Override

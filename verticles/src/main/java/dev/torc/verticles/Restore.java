@@ -18,6 +18,7 @@ import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.FormerLayout;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.Backup;
 import dev.torc.engine.BackupReader;
@@ -118,7 +119,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
       if (topologies.stream().mapToLong(Topology::cluster).distinct().count() > 1) {
         throw new StartException("the copies are of different clusters");
       }
-      var policies = reader.policies().stream().map(PoliciesFile::decode).reduce(PolicyTable.EMPTY, PolicyTable::merge);
+      var policies = reader.policies().stream().map(PolicyCodec::decode).reduce(PolicyTable.EMPTY, PolicyTable::merge);
       var former = new FormerCluster(topologies, ReplicaCounts.of(policies));
       checkCoverage(former.slotsInDoubt(reader::hasAll));
       return write(reader, former, policies);

@@ -15,6 +15,7 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.Balance;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import dev.torc.engine.config.EngineException;
@@ -186,7 +187,7 @@ public final class TorcNode {
     boolean isMember = open.role() == Role.MEMBER || open.role() == Role.IN_DOUBT;
     var heard = isMember ? new StartFiles(config.data()).policies() : PolicyTable.EMPTY;
     var engine = RocksEngine.open(NodeSettings.engine(config),
-        host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME), heard).whole())));
+        host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(ClusterFiles.POLICIES), heard).whole())));
     engine.doubt(open.role() == Role.IN_DOUBT);
     try {
       key.keepIn(config.data());
@@ -234,11 +235,11 @@ public final class TorcNode {
 
   /** Moves the policies of other members into the database. If that refuses writes, their file stays. */
   private static PolicyLayers keepPolicies(NodeConfig config, RocksEngine engine, PolicyTable heard) {
-    var saved = engine.load(PoliciesFile.NAME);
+    var saved = engine.load(ClusterFiles.POLICIES);
     var policies = policies(config, saved, heard);
     try {
-      if (!policies.changed().equals(saved.map(PoliciesFile::decode).orElse(PolicyTable.EMPTY))) {
-        RocksEngine.outlastStall(() -> engine.save(PoliciesFile.NAME, PoliciesFile.encode(policies.changed())));
+      if (!policies.changed().equals(saved.map(PolicyCodec::decode).orElse(PolicyTable.EMPTY))) {
+        RocksEngine.outlastStall(() -> engine.save(ClusterFiles.POLICIES, PolicyCodec.encode(policies.changed())));
       }
       new StartFiles(config.data()).deletePolicies();
     } catch (EngineException refused) {
@@ -249,7 +250,7 @@ public final class TorcNode {
 
   private static PolicyLayers policies(NodeConfig config, Optional<byte[]> saved, PolicyTable heard) {
     return PolicyLayers.atStart(PolicyTable.configured(config.cluster().policies()),
-        saved.map(PoliciesFile::decode).orElse(PolicyTable.EMPTY).merge(heard));
+        saved.map(PolicyCodec::decode).orElse(PolicyTable.EMPTY).merge(heard));
   }
 
   private Future<?> deploy(Opened opened, DatagramSocket socket, PrometheusMeterRegistry registry) {

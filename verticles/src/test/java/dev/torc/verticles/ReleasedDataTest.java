@@ -16,6 +16,7 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.config.Boot;
@@ -115,7 +116,7 @@ class ReleasedDataTest {
     var members = MembersFile.decode(engine.load(MembersFile.NAME).orElseThrow());
     assertThat(members).extracting(Member::name).containsExactlyInAnyOrder("n1", "n2", "n3");
     assertThat(members).extracting(Member::clientPort).containsExactlyInAnyOrder(7001, 7002, 7003);
-    var policies = PoliciesFile.decode(engine.load(PoliciesFile.NAME).orElseThrow());
+    var policies = PolicyCodec.decode(engine.load(ClusterFiles.POLICIES).orElseThrow());
     assertThat(policies.resolve(Bytes.of("cart:a")).conflict()).contains(Conflict.LATEST);
     assertThat(policies.resolve(Bytes.of("ledger:a")).mode()).contains(KvCommand.Mode.STRONG);
     var down = members.stream().filter(member -> member.name().equals("n3")).findFirst().orElseThrow().id();

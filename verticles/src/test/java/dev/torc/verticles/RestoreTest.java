@@ -18,6 +18,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.config.EngineConfig;
@@ -111,7 +112,7 @@ class RestoreTest {
       engine.backup().prepare("night");
       engine.backup().hold();
       engine.backup().take();
-      return engine.backup().finish("night", "id", PoliciesFile.encode(POLICIES));
+      return engine.backup().finish("night", "id", PolicyCodec.encode(POLICIES));
     }
   }
 

@@ -104,21 +104,17 @@ public final class BackupCommand extends Subcommand {
     }
   }
 
-  private interface Step {
-    String on(NodeQuery node) throws IOException;
-  }
-
   private static void askAll(Map<String, NodeQuery> nodes, int millis, List<String> words,
       Map<String, String> failures) {
     askAll(nodes, node -> node.within(millis).text(words), failures);
   }
 
   /** Asks all nodes at once, and removes those that fail. Returns the answers. */
-  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, Step step, Map<String, String> failures) {
+  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, AskedNode.Question<String> step, Map<String, String> failures) {
     var answers = new TreeMap<String, String>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var asked = new TreeMap<String, Future<String>>();
-      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> step.on(query))));
+      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> step.ask(query))));
       asked.forEach((node, answer) -> {
         try {
           answers.put(node, answer.get());
