@@ -110,7 +110,8 @@ public final class BackupCommand extends Subcommand {
   }
 
   /** Asks all nodes at once, and removes those that fail. Returns the answers. */
-  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, AskedNode.Question<String> step, Map<String, String> failures) {
+  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, AskedNode.Question<String> step,
+      Map<String, String> failures) {
     var answers = new TreeMap<String, String>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var asked = new TreeMap<String, Future<String>>();

@@ -50,8 +50,8 @@ public final class BackupsCommand extends Subcommand {
         var all = archive.list(this::onDamage);
         out().printf(ROW, "name", "taken", "cluster", "bytes", "copies");
         all.forEach(
-            it -> out().printf(ROW, it.name(), Instant.ofEpochSecond(it.takenMillis() / 1_000), it.cluster(), it.bytes(),
-                String.join(", ", it.copies().stream().map(BackupManifest.Copy::name).toList())));
+            it -> out().printf(ROW, it.name(), Instant.ofEpochSecond(it.takenMillis() / 1_000), it.cluster(),
+                it.bytes(), String.join(", ", it.copies().stream().map(BackupManifest.Copy::name).toList())));
       }
     }
     out().flush();

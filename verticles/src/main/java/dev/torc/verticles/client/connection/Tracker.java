@@ -12,6 +12,7 @@ import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.ReplyPipeline;
+import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import java.util.ArrayDeque;
@@ -193,8 +194,8 @@ public final class Tracker {
     if (isBroken) {
       flags.add("broken_redirect");
     }
-    return RespValue.map(RespValue.bulk("flags"), new RespValue.SetReply(flags.stream().map(RespValue::bulk).toList()),
-        RespValue.bulk("redirect"), RespValue.integer(redirect()), RespValue.bulk("prefixes"), RespValue.bulks(prefixes));
+    return new RespMap().put("flags", new RespValue.SetReply(flags.stream().map(RespValue::bulk).toList()))
+        .put("redirect", redirect()).put("prefixes", RespValue.bulks(prefixes)).build();
   }
 
   /** The flags for CLIENT LIST. From any thread. */

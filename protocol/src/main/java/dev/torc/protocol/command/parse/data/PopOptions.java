@@ -33,7 +33,9 @@ final class PopOptions {
 
   /** The count behind the only key, which must be the last word. */
   static OptionalLong count(List<Bytes> words) {
-    return words.size() == 2 ? OptionalLong.empty() : OptionalLong.of(Words.atLeast(words.get(2), 0, Errors.NOT_POSITIVE));
+    return words.size() == 2
+        ? OptionalLong.empty()
+        : OptionalLong.of(Words.atLeast(words.get(2), 0, Errors.NOT_POSITIVE));
   }
 
   /** {@code [COUNT count]} at the end of the command; 1 without it. */
