@@ -18,9 +18,9 @@ import io.micrometer.core.instrument.Tags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
-import java.util.function.ToLongFunction;
 
 /** The metrics of {@code /metrics} that are not about commands: clients, peers, queues, and the engine. */
 public final class NodeMetrics {
@@ -33,18 +33,12 @@ public final class NodeMetrics {
 
   public NodeMetrics(MeterRegistry registry) {
     this.registry = registry;
-    this.phi = MultiGauge.builder("torc.peer.phi").description("how unlikely a peer's silence is, as a power of ten")
-        .register(registry);
-    this.roundTrip = MultiGauge.builder("torc.peer.round.trip.seconds").description("the round trip to a peer")
-        .register(registry);
-    this.suspected = MultiGauge.builder("torc.peer.suspected")
-        .description("1 for each node that votes a peer dead or, if it is this node, does not reach it")
-        .register(registry);
-    this.divergent = MultiGauge.builder("torc.divergent.keys")
-        .description("keys that differed in the last completed comparison").register(registry);
-    this.lastRound = MultiGauge.builder("torc.antientropy.last.round.seconds")
-        .description("seconds since the last completed comparison")
-        .register(registry);
+    this.phi = rows("torc.peer.phi", "how unlikely a peer's silence is, as a power of ten");
+    this.roundTrip = rows("torc.peer.round.trip.seconds", "the round trip to a peer");
+    this.suspected = rows("torc.peer.suspected",
+        "1 for each node that votes a peer dead or, if it is this node, does not reach it");
+    this.divergent = rows("torc.divergent.keys", "keys that differed in the last completed comparison");
+    this.lastRound = rows("torc.antientropy.last.round.seconds", "seconds since the last completed comparison");
   }
 
   /** Registers the rows of the peers again, because peers join and leave. */
@@ -83,26 +77,24 @@ public final class NodeMetrics {
     watchBatches(node);
     watchHints(node);
     watchBackups(node);
-    gauge("torc.clients.open", "connections of clients", node, state -> state.clients().open());
-    counter("torc.clients.accepted", "accepted connections", node, state -> state.clients().accepted());
-    counter("torc.clients.rejected", "connections over the limit", node, state -> state.clients().rejected());
+    gauge("torc.clients.open", "connections of clients", () -> node.clients().open());
+    counter("torc.clients.accepted", "accepted connections", () -> node.clients().accepted());
+    counter("torc.clients.rejected", "connections over the limit", () -> node.clients().rejected());
     for (var reason : AclLog.Reason.values()) {
       FunctionCounter.builder("torc.clients.denied", node, state -> state.clients().denials().count(reason))
           .tag("reason", reason.name().toLowerCase(Locale.ROOT))
           .description("logins, commands and keys that users were refused").register(registry);
     }
-    gauge("torc.clients.sessions", "connections with an open session", node, state -> state.clients().sessions());
-    gauge("torc.ring.nodes", "nodes in the ring", node, state -> state.view().ring().members().size());
-    gauge("torc.ring.alive", "nodes of the ring that are up and reachable", node, state -> state.view().alive().size());
-    gauge("torc.topology.epoch", "number of the topology that this node follows", node,
-        state -> state.view().epoch());
+    gauge("torc.clients.sessions", "connections with an open session", () -> node.clients().sessions());
+    gauge("torc.ring.nodes", "nodes in the ring", () -> node.view().ring().members().size());
+    gauge("torc.ring.alive", "nodes of the ring that are up and reachable", () -> node.view().alive().size());
+    gauge("torc.topology.epoch", "number of the topology that this node follows", () -> node.view().epoch());
     gauge("torc.council.lost", "1 while no majority of the council can vote, so that users and nodes cannot change",
-        node,
-        state -> state.shared().councilTrouble().isPresent() ? 1 : 0);
-    gauge("torc.topology.slots.left", "slots whose owners are not the wanted ones yet", node,
-        state -> state.view().balance().slotsLeft());
-    gauge("torc.nodes.wanted", "how many nodes the cluster should have, for its disks, its load and its replicas", node,
-        state -> state.view().wantedNodes());
+        () -> node.shared().councilTrouble().isPresent() ? 1 : 0);
+    gauge("torc.topology.slots.left", "slots whose owners are not the wanted ones yet",
+        () -> node.view().balance().slotsLeft());
+    gauge("torc.nodes.wanted", "how many nodes the cluster should have, for its disks, its load and its replicas",
+        () -> node.view().wantedNodes());
     for (var reason : Advice.Reason.values()) {
       Gauge.builder("torc.advice", node,
           state -> state.view().advice().stream().anyMatch(advice -> advice.reason() == reason) ? 1 : 0)
@@ -110,16 +102,15 @@ public final class NodeMetrics {
           .description("1 while an operator should change the cluster for this reason; INFO torc says how")
           .register(registry);
     }
-    gauge("torc.ready", "1 when this node serves", node, state -> state.view().isFormed() ? 1 : 0);
-    gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted", node,
-        state -> state.engine().liveKeys().orElse(-1));
+    gauge("torc.ready", "1 when this node serves", () -> node.view().isFormed() ? 1 : 0);
+    gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted",
+        () -> node.engine().liveKeys().orElse(-1));
     watchRecovery(node);
     watchBackground(node);
     watchLosses(node, "zone", Tolerance::zones);
     watchLosses(node, "data_center", Tolerance::dataCenters);
     watchAccess(node);
-    gauge("torc.disk.writable", "1 while the disk accepts writes", node,
-        state -> state.engine().refusal().isEmpty() ? 1 : 0);
+    gauge("torc.disk.writable", "1 while the disk accepts writes", () -> node.engine().refusal().isEmpty() ? 1 : 0);
     figure("torc.disk.used.bytes", "files of the database", node, EngineFigures::diskBytes);
     figure("torc.disk.usable.bytes", "free space on the disk", node, EngineFigures::usableDiskBytes);
     figure("torc.storage.queued.steps", "steps that wait for storage", node, EngineFigures::queuedSteps);
@@ -142,26 +133,26 @@ public final class NodeMetrics {
 
   private void watchBatches(NodeState node) {
     var ledger = node.engine().ledger();
-    gauge("torc.ledger.entries", "batches that this replica still keeps", node, state -> ledger.figures().entries());
-    gauge("torc.ledger.bytes", "their estimated memory", node, state -> ledger.figures().bytes());
-    counter("torc.batches", "batches that have locked keys at this replica", node, state -> ledger.figures().batches());
-    counter("torc.batch.requests", "their requests", node, state -> ledger.figures().requests());
-    counter("torc.batch.bytes", "their keys, values and replies", node, state -> ledger.figures().batchBytes());
-    counter("torc.batch.lock.seconds", "how long they have held their locks", node,
-        state -> ledger.figures().lockMillis() / 1e3);
-    counter("torc.disk.syncs", "syncs of the log", node, state -> state.engine().syncs().count());
-    counter("torc.disk.sync.seconds", "how long they have taken", node, state -> state.engine().syncs().seconds());
+    gauge("torc.ledger.entries", "batches that this replica still keeps", () -> ledger.figures().entries());
+    gauge("torc.ledger.bytes", "their estimated memory", () -> ledger.figures().bytes());
+    counter("torc.batches", "batches that have locked keys at this replica", () -> ledger.figures().batches());
+    counter("torc.batch.requests", "their requests", () -> ledger.figures().requests());
+    counter("torc.batch.bytes", "their keys, values and replies", () -> ledger.figures().batchBytes());
+    counter("torc.batch.lock.seconds", "how long they have held their locks",
+        () -> ledger.figures().lockMillis() / 1e3);
+    counter("torc.disk.syncs", "syncs of the log", () -> node.engine().syncs().count());
+    counter("torc.disk.sync.seconds", "how long they have taken", () -> node.engine().syncs().seconds());
   }
 
   private void watchAccess(NodeState node) {
     gauge("torc.certificate.expiry.seconds", "end of this node's certificate, in seconds since 1970; 0 without one",
-        node, state -> state.config().tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L));
-    gauge("torc.peers.unconnected", "members that gossip hears, but whose connections fail; this node may be one", node,
-        state -> state.view().health().unconnected().size());
-    gauge("torc.peers.other.policies", "members whose configured policies differ from those of this node", node,
-        state -> state.view().withOtherPolicies().size());
+        () -> node.config().tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L));
+    gauge("torc.peers.unconnected", "members that gossip hears, but whose connections fail; this node may be one",
+        () -> node.view().health().unconnected().size());
+    gauge("torc.peers.other.policies", "members whose configured policies differ from those of this node",
+        () -> node.view().withOtherPolicies().size());
     gauge("torc.cluster.key.awaited", "1 while the cluster has a password, and this node admits nodes without the key",
-        node, state -> state.shared().key().isWanted() && !state.shared().key().isDemanded() ? 1 : 0);
+        () -> node.shared().key().isWanted() && !node.shared().key().isDemanded() ? 1 : 0);
   }
 
   private void watchLosses(NodeState node, String kind, Function<Tolerance, Tolerance.Losses> losses) {
@@ -188,18 +179,17 @@ public final class NodeMetrics {
           .tag("reason", trouble.word()).strongReference(true).description("1 while this node is unfit for this reason")
           .register(registry);
     }
-    gauge("torc.catchup.slots.pending", "slots of this node that do not count in read quorums yet", node,
-        state -> state.upkeep().catchUp().pending());
-    gauge("torc.catchup.slots", "slots of this node, while some do not count; 0 when all do", node,
-        state -> state.upkeep().catchUp().slots());
-    gauge("torc.catchup.started.seconds", "start of catching up, in seconds since 1970; 0 when all slots count", node,
-        state -> state.upkeep().catchUp().sinceMillis() / 1_000);
-    gauge("torc.catchup.waiting", "1 while catching up waits for replicas that cannot be reached", node,
-        state -> state.upkeep().catchUp().isWaiting() ? 1 : 0);
+    gauge("torc.catchup.slots.pending", "slots of this node that do not count in read quorums yet",
+        () -> node.upkeep().catchUp().pending());
+    gauge("torc.catchup.slots", "slots of this node, while some do not count; 0 when all do",
+        () -> node.upkeep().catchUp().slots());
+    gauge("torc.catchup.started.seconds", "start of catching up, in seconds since 1970; 0 when all slots count",
+        () -> node.upkeep().catchUp().sinceMillis() / 1_000);
+    gauge("torc.catchup.waiting", "1 while catching up waits for replicas that cannot be reached",
+        () -> node.upkeep().catchUp().isWaiting() ? 1 : 0);
     gauge("torc.slots.unproven", "slots that refuse requests until lost data is back or torc topology accept-loss runs",
-        node, state -> state.upkeep().proof().unproven().size());
-    counter("torc.catchup.records", "records checked while catching up", node,
-        state -> state.upkeep().catchUp().records());
+        () -> node.upkeep().proof().unproven().size());
+    counter("torc.catchup.records", "records checked while catching up", () -> node.upkeep().catchUp().records());
     engineCounter("torc.damage.found", "reads that found a damaged block or value", node,
         EngineFigures::damageFound);
     figure("torc.salvage.slots.pending", "slots that are still to be salvaged from a damaged database", node,
@@ -207,62 +197,62 @@ public final class NodeMetrics {
   }
 
   private void watchRounds(NodeState node) {
-    counter("torc.antientropy.repaired", "keys whose records were merged after a comparison, on either side", node,
-        state -> state.rounds().repaired());
-    counter("torc.antientropy.bytes", "approximate traffic of comparisons and repairs, in both directions", node,
-        state -> state.rounds().bytes());
-    gauge("torc.trees.complete", "0 while the hashes of all records are built again, otherwise 1", node,
-        state -> state.engine().trees().isComplete() ? 1 : 0);
+    counter("torc.antientropy.repaired", "keys whose records were merged after a comparison, on either side",
+        () -> node.rounds().repaired());
+    counter("torc.antientropy.bytes", "approximate traffic of comparisons and repairs, in both directions",
+        () -> node.rounds().bytes());
+    gauge("torc.trees.complete", "0 while the hashes of all records are built again, otherwise 1",
+        () -> node.engine().trees().isComplete() ? 1 : 0);
   }
 
   private void watchBackups(NodeState node) {
-    gauge("torc.backup.age.seconds", "age of the newest complete backup at a target; -1 if none is known", node,
-        state -> state.backups().ageSeconds().orElse(-1));
-    gauge("torc.backup.overdue", "1 while a scheduled backup is half an interval late", node,
-        state -> state.backups().isOverdue() ? 1 : 0);
+    gauge("torc.backup.age.seconds", "age of the newest complete backup at a target; -1 if none is known",
+        () -> node.backups().ageSeconds().orElse(-1));
+    gauge("torc.backup.overdue", "1 while a scheduled backup is half an interval late",
+        () -> node.backups().isOverdue() ? 1 : 0);
   }
 
   private void watchHints(NodeState node) {
-    counter("torc.hints.replayed", "hints that their replica has received", node,
-        state -> state.events().of(Effect.Event.HINT_REPLAYED));
-    counter("torc.hints.handed.over", "hints that were too old or over the limit, and moved to another replica", node,
-        state -> state.events().of(Effect.Event.HINT_HANDED_OVER));
-    counter("torc.hints.dropped", "hints over the limit that no replica could take", node,
-        state -> state.events().of(Effect.Event.HINT_DROPPED));
-    gauge("torc.hints.bytes", "disk space of the hints", node, state -> state.hints().tally().bytes());
-    var pending = MultiGauge.builder("torc.hints.pending").description("records held for a replica").register(registry);
+    counter("torc.hints.replayed", "hints that their replica has received",
+        () -> node.events().of(Effect.Event.HINT_REPLAYED));
+    counter("torc.hints.handed.over", "hints that were too old or over the limit, and moved to another replica",
+        () -> node.events().of(Effect.Event.HINT_HANDED_OVER));
+    counter("torc.hints.dropped", "hints over the limit that no replica could take",
+        () -> node.events().of(Effect.Event.HINT_DROPPED));
+    gauge("torc.hints.bytes", "disk space of the hints", () -> node.hints().tally().bytes());
+    var pending = rows("torc.hints.pending", "records held for a replica");
     node.hints().follow(tally -> pending.register(tally.owners().stream()
         .map(owed -> MultiGauge.Row.of(Tags.of("owner", node.view().name(owed.owner())), owed.hints())).toList(),
         true));
   }
 
   public void watch(LoopFigures loops) {
-    loopGauge("torc.operations.open", "requests that are not answered yet", loops, LoopFigures.Figures::openOperations);
-    loopGauge("torc.peers.links", "open connections to peers, over all event loops", loops,
-        LoopFigures.Figures::readyLinks);
-    loopGauge("torc.peers.queued.bytes", "bytes that wait to be sent to peers", loops,
-        LoopFigures.Figures::peerQueueBytes);
-  }
-
-  private void loopGauge(String name, String description, LoopFigures loops,
-      ToLongFunction<LoopFigures.Figures> figure) {
-    Gauge.builder(name, loops, all -> all.sum(figure)).description(description).strongReference(true)
-        .register(registry);
+    gauge("torc.operations.open", "requests that are not answered yet",
+        () -> loops.sum(LoopFigures.Figures::openOperations));
+    gauge("torc.peers.links", "open connections to peers, over all event loops",
+        () -> loops.sum(LoopFigures.Figures::readyLinks));
+    gauge("torc.peers.queued.bytes", "bytes that wait to be sent to peers",
+        () -> loops.sum(LoopFigures.Figures::peerQueueBytes));
   }
 
   private void figure(String name, String description, NodeState node, ToDoubleFunction<EngineFigures> figure) {
-    gauge(name, description, node, state -> figure.applyAsDouble(state.engine().figures()));
+    gauge(name, description, () -> figure.applyAsDouble(node.engine().figures()));
   }
 
   private void engineCounter(String name, String description, NodeState node, ToDoubleFunction<EngineFigures> figure) {
-    counter(name, description, node, state -> figure.applyAsDouble(state.engine().figures()));
+    counter(name, description, () -> figure.applyAsDouble(node.engine().figures()));
   }
 
-  private void gauge(String name, String description, NodeState node, ToDoubleFunction<NodeState> value) {
-    Gauge.builder(name, node, value).description(description).strongReference(true).register(registry);
+  private void gauge(String name, String description, DoubleSupplier value) {
+    Gauge.builder(name, value::getAsDouble).description(description).strongReference(true).register(registry);
   }
 
-  private void counter(String name, String description, NodeState node, ToDoubleFunction<NodeState> value) {
-    FunctionCounter.builder(name, node, value).description(description).register(registry);
+  private void counter(String name, String description, DoubleSupplier value) {
+    // A counter holds its object only weakly, and its function strongly.
+    FunctionCounter.builder(name, registry, unused -> value.getAsDouble()).description(description).register(registry);
+  }
+
+  private MultiGauge rows(String name, String description) {
+    return MultiGauge.builder(name).description(description).register(registry);
   }
 }
