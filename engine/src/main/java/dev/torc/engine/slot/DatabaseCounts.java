@@ -6,6 +6,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
@@ -62,8 +63,7 @@ public final class DatabaseCounts {
       if (counts != null) {
         out.u8(database);
         for (var each : List.of(counts.keys, counts.expiring, counts.seconds)) {
-          var bytes = each.bytes();
-          out.varint(bytes.length).raw(bytes, 0, bytes.length);
+          out.bytes(Bytes.of(each.bytes()));
         }
       }
     }

@@ -136,7 +136,11 @@ public final class HotRecords implements RecordCache {
 
   @Override
   public void putRecord(Key key, byte[] onDisk) {
-    put(RECORD, key, onDisk);
+    if (onDisk == null) {
+      log.remove(RECORD, key);
+    } else {
+      log.put(RECORD, key, onDisk);
+    }
   }
 
   @Override
@@ -220,13 +224,5 @@ public final class HotRecords implements RecordCache {
   /** The bytes if they are small enough for the cache, else null. So a run does not hold a large value twice. */
   static byte[] ifSmall(byte[] onDisk) {
     return onDisk == null || onDisk.length > HotLog.LARGEST_BYTES ? null : onDisk;
-  }
-
-  private void put(int kind, Key key, byte[] onDisk) {
-    if (onDisk == null) {
-      log.remove(kind, key);
-    } else {
-      log.put(kind, key, onDisk);
-    }
   }
 }

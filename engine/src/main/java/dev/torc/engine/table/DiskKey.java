@@ -2,6 +2,7 @@ package dev.torc.engine.table;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;
 
@@ -67,9 +68,6 @@ public final class DiskKey {
   }
 
   private static void putHead(byte[] disk, int slot, long position) {
-    long head = (long) slot << 48 | position;
-    for (int i = 0; i < HEAD; i++) {
-      disk[i] = (byte) (head >>> 56 - 8 * i);
-    }
+    BigEndian.put((long) slot << 48 | position, disk, 0);
   }
 }
