@@ -1,6 +1,7 @@
 package dev.torc.verticles.security;
 
-import java.io.ByteArrayOutputStream;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -86,16 +87,11 @@ final class Cpace {
 
   /** Each part behind its length in LEB128. */
   static byte[] withLengths(byte[]... parts) {
-    var out = new ByteArrayOutputStream();
+    var out = new ByteWriter(HASH_BLOCK_BYTES);
     for (var part : parts) {
-      int length = part.length;
-      for (; length >= 0x80; length >>>= 7) {
-        out.write(length | 0x80);
-      }
-      out.write(length);
-      out.writeBytes(part);
+      out.bytes(Bytes.of(part));
     }
-    return out.toByteArray();
+    return out.toArray();
   }
 
   static byte[] sha512(byte[] bytes) {

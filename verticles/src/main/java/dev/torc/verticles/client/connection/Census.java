@@ -71,16 +71,11 @@ public final class Census {
   }
 
   private CompletableFuture<Map<Bytes, Long>> count(Question question, Optional<SharedView> cluster) {
-    var here = here(question);
+    var here = here(question, new GlobMatcher());
     return cluster.isEmpty()
         ? CompletableFuture.completedFuture(here)
         : polls.ask(PeerMessage.Subject.CENSUS, encoded(question), cluster.get())
             .thenApply(answers -> sum(here, answers));
-  }
-
-  /** The listeners of this node. */
-  private Map<Bytes, Long> here(Question question) {
-    return here(question, new GlobMatcher());
   }
 
   /** Whether the pattern can be matched with the channels of this node, within the limit of steps. */
@@ -101,16 +96,15 @@ public final class Census {
 
   /** The question as other nodes get it. */
   private static Bytes encoded(Question question) {
-    var text = new ByteWriter(64).u8(question.kind.ordinal()).bytes(question.pattern.pattern())
-        .varint(question.names.size());
-    question.names.forEach(text::bytes);
-    return Bytes.of(text.toArray());
+    return new ByteWriter(64).u8(question.kind.ordinal()).bytes(question.pattern.pattern())
+        .all(question.names, (name, out) -> out.bytes(name)).finish();
   }
 
   /** The answer to the question of another node. */
   public Bytes answer(Bytes question) {
     var in = new ByteReader(question.array());
-    var listeners = here(new Question(in.oneOf(Kind.values()), new Glob(in.bytes()), in.all(ByteReader::bytes)));
+    var asked = new Question(in.oneOf(Kind.values()), new Glob(in.bytes()), in.all(ByteReader::bytes));
+    var listeners = here(asked, new GlobMatcher());
     var text = new ByteWriter(64).varint(listeners.size());
     listeners.forEach((name, count) -> text.bytes(name).varint(count));
     return Bytes.of(text.toArray());

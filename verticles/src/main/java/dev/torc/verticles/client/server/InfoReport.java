@@ -340,10 +340,7 @@ public final class InfoReport {
     line(text, "topology_epoch", view.epoch());
     line(text, "topology_slots_left", view.balance().slotsLeft());
     line(text, "nodes_wanted", view.wantedNodes());
-    int advised = 0;
-    for (var advice : view.advice()) {
-      line(text, "advice" + advised++, advice.text());
-    }
+    numbered(text, "advice", view.advice().stream().map(advice -> advice.text()).toList());
     warnings(text);
     tolerance(text);
     line(text, "fitness", view.fitness(view.self()).complaint().orElse("is fit").substring("is ".length()));
@@ -373,18 +370,12 @@ public final class InfoReport {
     line(text, "can_lose_zones_ordered", String.join(",", tolerance.zones().ordered()));
     line(text, "can_lose_data_centers_plain", String.join(",", tolerance.dataCenters().plain()));
     line(text, "can_lose_data_centers_ordered", String.join(",", tolerance.dataCenters().ordered()));
-    int number = 0;
-    for (var sentence : tolerance.lines()) {
-      line(text, "tolerance" + number++, sentence);
-    }
+    numbered(text, "tolerance", tolerance.lines());
   }
 
   private void nodes(StringBuilder text, ClusterView view) {
     var partners = partners(view);
-    int number = 0;
-    for (var member : view.ringMembers()) {
-      line(text, "node" + number++, describe(member, partners, view));
-    }
+    numbered(text, "node", view.ringMembers().stream().map(member -> describe(member, partners, view)).toList());
   }
 
   private static String sentinels(ClusterView view, ToIntFunction<Member.SentinelPorts> port) {
@@ -395,8 +386,12 @@ public final class InfoReport {
   private void warnings(StringBuilder text) {
     var all = Stream.of(Warnings.of(node), node.shared().councilTrouble().stream().toList(), Warnings.ofTheMoment(node))
         .flatMap(List::stream).toList();
-    for (int i = 0; i < all.size(); i++) {
-      line(text, "warning" + i, all.get(i));
+    numbered(text, "warning", all);
+  }
+
+  private static void numbered(StringBuilder text, String name, List<String> values) {
+    for (int i = 0; i < values.size(); i++) {
+      line(text, name + i, values.get(i));
     }
   }
 

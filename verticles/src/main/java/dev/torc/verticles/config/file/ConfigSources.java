@@ -42,7 +42,7 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
 
   /** Every key there is, sorted. */
   public static List<String> keys() {
-    return KnownKeys.of(defaults()).sorted();
+    return List.copyOf(KnownKeys.of(defaults()).keys());
   }
 
   /** The environment variable of a key: torc.client.max-key is TORC_CLIENT_MAX_KEY. */

@@ -2,13 +2,13 @@ package dev.torc.verticles.config.file;
 
 import com.typesafe.config.Config;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** The keys that the defaults name. There are no others. */
 record KnownKeys(SortedSet<String> keys) {
@@ -69,10 +69,7 @@ record KnownKeys(SortedSet<String> keys) {
 
   /** Levenshtein's: letters to insert, delete or replace. */
   static int distance(String left, String right) {
-    int[] row = new int[right.length() + 1];
-    for (int j = 0; j < row.length; j++) {
-      row[j] = j;
-    }
+    int[] row = IntStream.rangeClosed(0, right.length()).toArray();
     for (int i = 1; i <= left.length(); i++) {
       int diagonal = row[0];
       row[0] = i;
@@ -83,9 +80,5 @@ record KnownKeys(SortedSet<String> keys) {
       }
     }
     return row[right.length()];
-  }
-
-  List<String> sorted() {
-    return List.copyOf(keys);
   }
 }
