@@ -85,6 +85,7 @@ public final class Census {
     return !matcher.isExhausted();
   }
 
+  /** The listeners of this node. */
   private Map<Bytes, Long> here(Question question, GlobMatcher matcher) {
     var names = question.names.isEmpty()
         ? matcher.filter(Optional.of(question.pattern), channels.names(question.kind), name -> name).stream()
