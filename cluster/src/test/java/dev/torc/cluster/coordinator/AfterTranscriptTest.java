@@ -227,7 +227,7 @@ class AfterTranscriptTest extends Transcript {
   private static Request.Read unlessReaped(StoredRecord record, int replicas) {
     return new Request.Read(KEY, Asked.terms(Level.ONE),
         new ReadBound(Context.of(record.version()), ReadBound.ANY_AGE, false, replicas,
-        Outlines.WHOLE, Optional.empty(), false));
+            Outlines.WHOLE, Optional.empty(), false));
   }
 
   private static ReadBound bound(StoredRecord record) {

@@ -46,7 +46,7 @@ class ProgramCodecTest {
             List.of(new KeyspaceEvent('g', "del", KEY)), List.of(new ProgramResult.Message(130, publish)),
             List.of(new ProgramResult.Denied(Denial.Subject.KEY, WORD)), List.of(500L), List.of(), List.of()),
         new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
-        List.of(), List.of()));
+            List.of(), List.of()));
     var encoded = ProgramResult.encode(results);
     assertThat(HexFormat.of().formatHex(encoded.array())).isEqualTo(
         "020101c8010101ffffffffffffffffff0101670364656c030177018201000177000101017701f40301770000000000000177");

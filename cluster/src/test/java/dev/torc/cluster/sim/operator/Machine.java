@@ -77,7 +77,7 @@ final class Machine {
       site.trace(this + " starts");
       start = new Start(
           new StartConfig(Site.CLUSTER, settings.name, announced.orElse(address), settings.seeds, settings.joins,
-          Optional.empty(), PolicyTable.EMPTY),
+              Optional.empty(), PolicyTable.EMPTY),
           site.kernel.nextStream("start"));
     }
   }

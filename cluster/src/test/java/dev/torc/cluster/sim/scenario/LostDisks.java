@@ -193,7 +193,7 @@ final class LostDisks {
     var range = List.of(new SlotRange(slot, slot));
     var requests = new ArrayList<Request>(List.of(SimPrograms.request("APPEND {" + name + "}beside x"),
         write(beside(name), "any", Level.ANY), new Request.Scan(0, SlotRange.ALL, ScanPoint.START, 10,
-        Optional.empty(), Level.QUORUM),
+            Optional.empty(), Level.QUORUM),
         new Request.CountAll(0, SlotRange.ALL), new Request.CountHere(0, range),
         new Request.ScanHere(0, range, ScanPoint.START, 10)));
     READ_LEVELS.forEach(level -> requests.addAll(

@@ -76,18 +76,18 @@ public final class ScanWorkload {
     }
     cluster.clients().ask(node, new Request.Scan(StoreStep.EVERY_DATABASE, ranges, from, 2,
         Optional.empty(), Level.QUORUM), -1, false, outcome -> {
-      if (outcome instanceof Outcome.Listed listed) {
-        listed.keys().forEach(key -> missing.remove(key));
-        if (listed.next().isEnd()) {
-          checkNothingIs(missing);
-          then.run();
-        } else {
-          page(node, missing, ScanPoint.ofCursor(listed.next().cursor()), tries + 1, then);
-        }
-      } else {
-        page(node, missing, from, tries + 1, then);
-      }
-    });
+          if (outcome instanceof Outcome.Listed listed) {
+            listed.keys().forEach(key -> missing.remove(key));
+            if (listed.next().isEnd()) {
+              checkNothingIs(missing);
+              then.run();
+            } else {
+              page(node, missing, ScanPoint.ofCursor(listed.next().cursor()), tries + 1, then);
+            }
+          } else {
+            page(node, missing, from, tries + 1, then);
+          }
+        });
   }
 
   private void checkNothingIs(TreeSet<Key> missing) {
