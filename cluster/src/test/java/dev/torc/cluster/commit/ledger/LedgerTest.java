@@ -379,6 +379,24 @@ class LedgerTest {
     assertThat(overdue()).containsExactly(header);
   }
 
+  @Test
+  void aLockIsOverdueSoonerOnceAnotherExecutorRepeatsItsRequest() {
+    var usual = batch(writing());
+    var far = copy(usual, 2, 450);
+    ledger.ask(new BatchStep.Prepare(far, false));
+    ledger.nowMillis += 149;
+    ledger.answers(new BatchStep.Prepare(copy(usual, 1L << 32, 150), false));
+    assertThat(overdue()).isEmpty();
+    ledger.nowMillis += 1;
+    assertThat(overdue()).containsExactly(far.header());
+  }
+
+  private Batch copy(Batch batch, long id, long patienceMillis) {
+    var it = batch.header();
+    return new Batch(new BatchHeader(id, it.epoch(), ledger.nowMillis, it.deadlineMillis(), it.keepMillis(),
+        patienceMillis, it.places(), it.voters()), List.of(writing()), batch.replies());
+  }
+
   private List<BatchHeader> overdue() {
     return ((BatchAnswer.Reviewed) ledger.ask(new BatchStep.Review(false))).overdue();
   }
