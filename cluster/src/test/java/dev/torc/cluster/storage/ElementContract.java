@@ -241,6 +241,22 @@ public abstract class ElementContract extends DatabaseContract {
     assertThat(one(store, new ReapStep.Reap(key("h"), gone))).isEqualTo(new ReapAnswer.Reaped(true));
   }
 
+  @Test
+  void anElementThatArrivesAfterTheInspectionKeepsTheDeletion() {
+    var elsewhere = other();
+    var written = ((Stored) one(elsewhere, set("h", "a"))).record();
+    one(elsewhere, wipe("h"));
+    var gone = held(elsewhere, "h");
+    var store = store();
+    one(store, new StoreStep.Merge(key("h"), gone));
+    assertThat(ReapContract.isGoneSince(store, "h", ReapContract.watermark(store))).isTrue();
+
+    one(store, new StoreStep.Merge(key("h"), written));
+
+    assertThat(held(store, "h")).isEqualTo(gone);
+    assertThat(one(store, new ReapStep.Reap(key("h"), gone))).isEqualTo(new ReapAnswer.Reaped(false));
+  }
+
   /** Another replica, which has other actors. */
   private static ReplicaStore other() {
     return new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(2));

@@ -178,6 +178,19 @@ public abstract class ReapContract extends HintContract {
   }
 
   @Test
+  void aLaterDeletionInItsSlotDoesNotKeepATombstone() {
+    var store = store();
+    one(store, delete("{slot}"));
+    long watermark = watermark(store);
+
+    for (int i = 0; i < 100; i++) {
+      one(store, delete("{slot}" + i));
+      assertThat(isGoneSince(store, "{slot}" + i, watermark)).isFalse();
+      assertThat(isGoneSince(store, "{slot}", watermark)).isTrue();
+    }
+  }
+
+  @Test
   void aRemovedKeyCanBeWrittenAgain() {
     var store = store();
     var record = ((Stored) one(store, delete("a"))).record();

@@ -31,12 +31,16 @@ public final class Leftovers {
       tables.delete(batch, Table.LEFTOVERS, entry(key, before));
     }
     if (ReapStep.isLeftover(now)) {
+      tables.watermarks().onStamped(key, stamp);
       tables.put(batch, Table.LEFTOVERS, entry(key, now), ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
     }
   }
 
   /** Whether the entry of this record was written before the watermark. An earlier format has written no stamps. */
   public static boolean isBefore(Tables tables, Key key, StoredRecord deleted, long watermark) throws RocksDBException {
+    if (tables.watermarks().isBefore(tables.watermarks().maxStamp(key), watermark)) {
+      return true;
+    }
     var value = tables.leftover(entry(key, deleted));
     return value != null
         && tables.watermarks().isBefore(isStamp(value) ? ByteBuffer.wrap(value).getLong() : 0, watermark);

@@ -175,6 +175,16 @@ public final class HotRecords implements RecordCache {
     }
   }
 
+  /** The store has no record of any element of the key. That is cached as the elements of a string. */
+  void onNoElements(Key key) {
+    putElements(key, ValueType.STRING, VersionVector.EMPTY, List.of());
+  }
+
+  boolean hasNoElements(Key key) {
+    var found = log.find(RECORD, key.element(ALL));
+    return found != null && found.u8() == ValueType.STRING.ordinal();
+  }
+
   /** Called before each change of an element is written. */
   void removeElements(Key changed) {
     if (hasCollections) {

@@ -364,8 +364,16 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
 
   @Override
   public boolean hasElements(Key key) {
+    if (key.isElement()) {
+      return false;
+    }
     try {
-      return run.changesElementsOf(key) || ElementScan.any(key, current, collections);
+      if (run.changesElementsOf(key) || (!hot.hasNoElements(key) && ElementScan.any(key, current, collections))) {
+        return true;
+      }
+      // The reaper asks twice.
+      hot.onNoElements(key);
+      return false;
     } catch (RocksDBException unread) {
       database.damage().note("the elements of a key", unread);
       return true;

@@ -1,5 +1,7 @@
 package dev.torc.engine.table;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.engine.config.EngineConfig;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;
@@ -11,10 +13,13 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class Watermarks {
   private static final long IDLE = Long.MAX_VALUE;
+  private static final int GROUPS_OF_A_SLOT = 16;
 
   private final long first = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2);
   /** The stamp of each shard's commit that is being written. */
   private final long[] writing = new long[EngineConfig.MAX_SHARDS];
+  /** The last stamp in each group of a slot's keys; null before the first one. Only the slot's shard uses it. */
+  private final long[][] lastStamps = new long[Slot.COUNT][];
   private volatile long current = first;
 
   Watermarks() {
@@ -25,6 +30,23 @@ public final class Watermarks {
   public synchronized long begin(int shard) {
     writing[shard] = current;
     return current;
+  }
+
+  /** Called before a tombstone with this stamp is written. */
+  public void onStamped(Key key, long stamp) {
+    if (lastStamps[key.slot()] == null) {
+      lastStamps[key.slot()] = new long[GROUPS_OF_A_SLOT];
+    }
+    lastStamps[key.slot()][group(key)] = stamp;
+  }
+
+  /** This opening has given the key no later stamp. */
+  public long maxStamp(Key key) {
+    return lastStamps[key.slot()] == null ? 0 : lastStamps[key.slot()][group(key)];
+  }
+
+  private static int group(Key key) {
+    return Math.floorMod(key.position(), GROUPS_OF_A_SLOT);
   }
 
   public synchronized void end(int shard) {
