@@ -19,12 +19,12 @@ import java.util.List;
  *
  * <p>
  * Most of the cost of a small batch does not depend on its requests. So if several clients have lately been active at
- * once, it lingers after a small batch too. That ends when all of them wait, or after three batch times.
+ * once, it lingers after a small batch too. That ends when all of them wait, or after five batch times.
  */
 public final class BatchWindow {
   private static final long MIN_LINGER_MILLIS = 1;
   static final long MAX_LINGER_MILLIS = 10;
-  private static final int LINGER_BATCH_TIMES = 3;
+  private static final int LINGER_BATCH_TIMES = 5;
 
   /** A batch with fewer requests is small. */
   private static final int SMALL_BELOW = 8;

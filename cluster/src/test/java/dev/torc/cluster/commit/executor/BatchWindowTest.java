@@ -36,7 +36,7 @@ class BatchWindowTest {
   @ValueSource(longs = {1, 2, 500})
   void aLingerIsShortAndFollowsTheTimeOfItsBatch(long tookMillis) {
     commitOften(4, NEAR_MICROS, tookMillis);
-    assertThat(lingerMillis).isEqualTo(Math.min(3 * tookMillis, BatchWindow.MAX_LINGER_MILLIS));
+    assertThat(lingerMillis).isEqualTo(Math.min(5 * tookMillis, BatchWindow.MAX_LINGER_MILLIS));
     endOfLinger.run();
     assertThat(window.holdsBack(1)).isFalse();
   }
