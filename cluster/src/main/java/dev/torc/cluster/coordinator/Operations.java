@@ -69,13 +69,13 @@ final class Operations {
       case Request.Read read when read.selected() instanceof Selected.Range range ->
         new RangeCoordination(read, range, target);
       case Request.Read read when read.selected() != Selected.NONE ->
-        new ReadCoordination(read, replicas(read.key(), read.terms(), context), target, context);
+        new ReadCoordination(read, target, context);
       case Request.Read read when read.level() == Level.STRONG ->
         OrderedCoordination.of(read, executor, target);
       case Request.Read read when read.bound().maxStaleMillis() != ReadBound.ANY_AGE ->
         new BoundedReadCoordination(read, target);
       case Request.Read read ->
-        new ReadCoordination(read, replicas(read.key(), read.terms(), context), target, context);
+        new ReadCoordination(read, target, context);
       case Request.Write write -> writeOf(write, target, context);
       case Request.Scan scan -> new ScanCoordination(scan, target);
       case Request.Explain explain -> new ExplainCoordination(explain, target);
@@ -156,7 +156,7 @@ final class Operations {
     }
     return write.keepsExpiry()
         ? new KeepExpiryCoordination(write, target)
-        : new WriteCoordination(write, replicas(write.key(), write.terms(), context), target, context);
+        : new WriteCoordination(write, target, context);
   }
 
   private static PreferenceList replicas(Key key, Terms terms, EventContext context) {

@@ -50,7 +50,7 @@ public final class ContendedWrites {
     if (contended.isEmpty() && queues.isEmpty() || !write.isPlain()) {
       return false;
     }
-    var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+    var replicas = context.replicas(write.key(), write.terms());
     return queues.containsKey(write.key()) || contended.containsKey(write.key())
         && (write.level() == Level.QUORUM || write.level() == Level.SLOPPY)
         && !replicas.isMoving() && new Place(write.key().slot(), 0, replicas).hasMajority(context::isLive);
@@ -64,7 +64,7 @@ public final class ContendedWrites {
   /** The batch is on a majority. A write with a higher level is answered when a read has brought it there. */
   private static void answer(WriteQueue.Waiting it, Outcome outcome, EventContext context) {
     var level = it.write().level();
-    int owners = context.ring().preferenceList(it.write().key().slot(), it.write().terms().replicas()).owners();
+    int owners = context.replicas(it.write().key(), it.write().terms()).owners();
     if (outcome instanceof Outcome.Written written
         && (level.isLocal() || !Level.QUORUM.equals(Requirement.atLeastMajority(level, owners)))) {
       context.open(new AtLevel(it, written));
@@ -115,7 +115,7 @@ public final class ContendedWrites {
     /** A batch may have to wait for the copy of a moving slot. So the writes that are not applied are plain again. */
     @Override
     public void onPart(Outcome outcome, EventContext context) {
-      boolean isMoving = context.ring().preferenceList(read.key().slot(), read.terms().replicas()).isMoving();
+      boolean isMoving = context.replicas(read.key(), read.terms()).isMoving();
       if (isMoving && outcome instanceof Outcome.Refused) {
         putBack(0);
       }

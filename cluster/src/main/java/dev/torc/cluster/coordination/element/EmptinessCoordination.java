@@ -101,7 +101,7 @@ final class EmptinessCoordination extends CompositeCoordination {
   }
 
   private void empty(Outcome.Found found, EventContext context) {
-    int owners = context.ring().preferenceList(key.slot(), terms.replicas()).owners();
+    int owners = context.replicas(key, terms).owners();
     context.write(new Request.Write(key,
         found.record().superseding(Content.emptied(type, context.now().wallMillis())), false,
         Causality.after(Context.of(seen)), terms.at(Requirement.atLeastMajority(level, owners))),

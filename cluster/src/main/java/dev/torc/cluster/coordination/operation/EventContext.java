@@ -8,8 +8,10 @@ import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -37,6 +39,11 @@ public interface EventContext {
   /** The replicas of a key, under its policy. */
   default Place place(Key key) {
     return Place.of(key, requirements().replicas(key), ring());
+  }
+
+  /** The replicas of a key in the present ring, for the N of a request. */
+  default PreferenceList replicas(Key key, Terms terms) {
+    return ring().preferenceList(key.slot(), terms.replicas());
   }
 
   /** Whether the node is up, as far as this coordinator knows. This node always is. */

@@ -74,7 +74,7 @@ public final class BoundedReadCoordination extends CompositeCoordination {
 
   /** False for a level that cannot be reached at all: the read itself refuses it. */
   private boolean isBelowQuorum(EventContext context) {
-    int replicas = context.ring().preferenceList(read.key().slot(), read.terms().replicas()).size();
+    int replicas = context.replicas(read.key(), read.terms()).size();
     return Refusals.badLevel(read.terms(), true, context).isEmpty()
         && read.level().required(replicas) < Level.QUORUM.required(replicas);
   }
@@ -85,9 +85,8 @@ public final class BoundedReadCoordination extends CompositeCoordination {
     }
     isRaised = level.equals(Level.QUORUM);
     startedAt = context.now().steadyMillis();
-    var replicas = context.ring().preferenceList(read.key().slot(), read.terms().replicas());
     var part = new Request.Read(read.key(), read.terms().at(level), read.bound());
-    context.open(new ReadCoordination(part, replicas, new ReplyTarget.Part(this), context));
+    context.open(new ReadCoordination(part, new ReplyTarget.Part(this), context));
   }
 
   private StoredRecord with(StoredRecord found) {

@@ -49,7 +49,7 @@ public final class ExplainCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
-    replicas = context.ring().preferenceList(explain.key().slot(), explain.terms().replicas());
+    replicas = context.replicas(explain.key(), explain.terms());
     isUp = new boolean[replicas.size()];
     reports = new Report[replicas.size()];
     missing = replicas.size();

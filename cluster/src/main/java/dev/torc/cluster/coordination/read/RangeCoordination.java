@@ -73,8 +73,7 @@ public final class RangeCoordination extends CompositeCoordination {
   }
 
   private void open(Selected selected, int part, EventContext context) {
-    var replicas = context.ring().preferenceList(read.key().slot(), read.terms().replicas());
-    context.open(new ReadCoordination(new Request.Read(read.key(), read.terms(), read.bound(), selected), replicas,
+    context.open(new ReadCoordination(new Request.Read(read.key(), read.terms(), read.bound(), selected),
         new ReplyTarget.Part(this, part), context));
   }
 

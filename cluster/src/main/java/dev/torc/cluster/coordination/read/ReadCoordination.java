@@ -82,11 +82,11 @@ public final class ReadCoordination extends ReplicaCoordination {
 
   /** The limit that a replica has named in its refusal; null if there was none. */
   private String limit;
-  /** @param replicas all replicas of the key */
-  public ReadCoordination(Request.Read read, PreferenceList replicas, ReplyTarget target, EventContext context) {
+
+  public ReadCoordination(Request.Read read, ReplyTarget target, EventContext context) {
     super(target, read.terms().timeoutMillis());
     this.read = read;
-    this.replicas = replicas;
+    this.replicas = context.replicas(read.key(), read.terms());
     this.order = read.bound().holder().isEmpty()
         ? ReplicaOrder.of(replicas, read.level(), context)
         : ReplicaOrder.of(replicas, read.level(), context).from(read.bound().holder().get());
@@ -101,7 +101,7 @@ public final class ReadCoordination extends ReplicaCoordination {
 
   /** The same read after one of all elements. */
   static ReadCoordination afterWhole(Request.Read read, ReplyTarget target, EventContext context) {
-    var again = new ReadCoordination(read, owners(read, context), target, context);
+    var again = new ReadCoordination(read, target, context);
     again.collection.isAfterWhole = true;
     return again;
   }
@@ -280,7 +280,7 @@ public final class ReadCoordination extends ReplicaCoordination {
 
   private void openAgain(EventContext context) {
     if (read.selected() instanceof Selected.Range) {
-      context.open(new ReadCoordination(sameRead(context), owners(read, context), target(), context));
+      context.open(new ReadCoordination(sameRead(context), target(), context));
     } else {
       context.open(sameRead(context), target());
     }
@@ -349,7 +349,7 @@ public final class ReadCoordination extends ReplicaCoordination {
       // The replicas of one data centre are too few to prove that the session's write was deleted and reaped.
       var terms = sameRead(context).terms().at(Level.EACH_QUORUM);
       context.end(this);
-      context.open(new ReadCoordination(read.with(terms), owners(read, context), target(), context));
+      context.open(new ReadCoordination(read.with(terms), target(), context));
     } else {
       askAll(context);
     }
@@ -423,10 +423,6 @@ public final class ReadCoordination extends ReplicaCoordination {
     return read.with(read.terms().within(restMillis(read.key(), context)));
   }
 
-  private static PreferenceList owners(Request.Read read, EventContext context) {
-    return context.ring().preferenceList(read.key().slot(), read.terms().replicas());
-  }
-
   // Step 3: repair.
 
   /** The merged record is final. */
@@ -482,7 +478,7 @@ public final class ReadCoordination extends ReplicaCoordination {
 
   private void beginAgain(EventContext context) {
     context.end(this);
-    var again = new ReadCoordination(sameRead(context), owners(read, context), target(), context);
+    var again = new ReadCoordination(sameRead(context), target(), context);
     again.sources.onKnown(merged.version());
     again.collection.knownDeletion = collection.knownDeletion;
     context.open(again);

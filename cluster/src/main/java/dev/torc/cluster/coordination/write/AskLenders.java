@@ -50,7 +50,7 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
     this.level = level;
     this.isIncrement = write.content().isIncrement();
     this.startedAt = context.now().steadyMillis();
-    this.replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+    this.replicas = context.replicas(write.key(), write.terms());
     var counting = level.isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
     this.order = ReplicaOrder.of(counting, context);
     this.quorum = Quorum.of(level, order.nodes(), counting, context.ring());

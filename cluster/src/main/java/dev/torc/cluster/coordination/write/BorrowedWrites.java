@@ -66,7 +66,7 @@ public final class BorrowedWrites {
   }
 
   private static PreferenceList replicas(Request.Write write, EventContext context) {
-    return context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+    return context.replicas(write.key(), write.terms());
   }
 
   /** A replica reads a quorum before it refuses a write for these reasons. */

@@ -120,8 +120,7 @@ public final class CoalescedWrites {
   }
 
   private static WriteCoordination perform(Request.Write write, ReplyTarget target, EventContext context) {
-    var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-    var operation = new WriteCoordination(write, replicas, target, context);
+    var operation = new WriteCoordination(write, target, context);
     context.open(operation);
     return operation;
   }

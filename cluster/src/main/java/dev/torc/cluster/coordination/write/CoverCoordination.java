@@ -104,7 +104,6 @@ final class CoverCoordination extends CompositeCoordination {
   private void writeAgain(EventContext context) {
     var seen = Causality.after(Context.of(held.version())).until(write.causality().untilMillis());
     var again = new Request.Write(write.key(), held.superseding(write.content()), false, seen, write.terms());
-    var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-    context.open(new WriteCoordination(again, replicas, new ReplyTarget.Part(this, WRITE), context));
+    context.open(new WriteCoordination(again, new ReplyTarget.Part(this, WRITE), context));
   }
 }

@@ -43,8 +43,7 @@ public final class KeepExpiryCoordination extends CompositeCoordination {
     if (outcome instanceof Outcome.Found found) {
       var kept = new Request.Write(write.key(), content(write, found.record(), context), false, write.causality(),
           write.terms());
-      var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-      context.open(new WriteCoordination(kept, replicas, target(), context));
+      context.open(new WriteCoordination(kept, target(), context));
     } else {
       context.reply(this, outcome);
     }

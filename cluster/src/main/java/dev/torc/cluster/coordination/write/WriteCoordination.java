@@ -125,10 +125,10 @@ public final class WriteCoordination extends Coordination {
   /** The last answer of another replica whose disk takes no writes; null if there was none. */
   private StoreAnswer.Failed disk;
 
-  public WriteCoordination(Request.Write write, PreferenceList replicas, ReplyTarget target, EventContext context) {
+  public WriteCoordination(Request.Write write, ReplyTarget target, EventContext context) {
     super(target, write.terms().timeoutMillis());
     this.write = write;
-    this.replicas = replicas;
+    this.replicas = context.replicas(write.key(), write.terms());
     this.counting = write.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
     this.replication = newReplication(context);
     allowFor(write.valueBytes(), write.terms(), context.config());
@@ -141,8 +141,7 @@ public final class WriteCoordination extends Coordination {
    */
   static WriteCoordination ofStamped(Request.Write write, StoreAnswer.Stored stamped, Loan loan, ReplyTarget target,
       EventContext context) {
-    var made = new WriteCoordination(write, context.ring().preferenceList(write.key().slot(), write.terms().replicas()),
-        target, context);
+    var made = new WriteCoordination(write, target, context);
     made.phase = Phase.REPLICATING_ABOVE;
     made.isLent = true;
     made.loan = loan;
@@ -291,7 +290,7 @@ public final class WriteCoordination extends Coordination {
       hasMoved = true;
       context.dropCalls(this);
       choosesAgain(context);
-      replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+      replicas = context.replicas(write.key(), write.terms());
       counting = write.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
       if (phase == Phase.PUTTING_ABOVE) {
         putAbove(context);
