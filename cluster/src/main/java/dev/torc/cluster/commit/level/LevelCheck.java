@@ -20,10 +20,7 @@ public final class LevelCheck {
 
   public static boolean isReached(CommitLevel wanted, Place place, Predicate<NodeId> holds, Ring ring) {
     var counted = counted(wanted, place, ring);
-    long holders = 0;
-    for (int i = 0; i < counted.size(); i++) {
-      holders |= holds.test(counted.nodes().get(i)) ? 1L << i : 0;
-    }
+    long holders = Quorum.places(counted.nodes(), holds);
     return Long.bitCount(holders) == counted.size() || Quorum.of(wanted.level(), counted, ring).isReachedBy(holders);
   }
 

@@ -26,11 +26,7 @@ import java.util.function.Predicate;
 final class ScanQuorums {
   private record Holders(ReplicaOrder order, Level level, Quorum quorum) {
     boolean isReachedBy(Predicate<NodeId> among) {
-      long places = 0;
-      for (int i = 0; i < order.size(); i++) {
-        places |= among.test(order.at(i)) ? 1L << i : 0;
-      }
-      return quorum.isReachedBy(places);
+      return quorum.isReachedBy(Quorum.places(order.nodes(), among));
     }
 
     List<NodeId> live() {
@@ -47,7 +43,7 @@ final class ScanQuorums {
   /** @param lists each set of replicas that a wanted key of the group may have */
   ScanQuorums(Collection<PreferenceList> lists, Level wanted, EventContext context) {
     for (var owners : lists.stream().sorted(Comparator.comparingInt(PreferenceList::size)).toList()) {
-      var local = wanted.isLocal() ? ReplicaOrder.local(owners, context) : owners;
+      var local = ReplicaOrder.counted(owners, wanted, context);
       if (local.size() > 0 && local.size() < owners.size()) {
         add(local, wanted, context);
       }

@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Counts the replicas that have succeeded, each one once. The verdict has three values, because "not yet" and "never"
@@ -47,6 +48,15 @@ public final class Quorum {
 
   static long first(int places) {
     return places == Long.SIZE ? -1 : (1L << places) - 1;
+  }
+
+  /** The places of the items that pass the test, one bit each. */
+  public static <T> long places(List<T> items, Predicate<T> test) {
+    long places = 0;
+    for (int i = 0; i < items.size(); i++) {
+      places |= test.test(items.get(i)) ? 1L << i : 0;
+    }
+    return places;
   }
 
   /** @return a quorum whose places are those of the list */

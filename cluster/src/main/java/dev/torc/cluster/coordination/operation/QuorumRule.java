@@ -105,10 +105,7 @@ sealed interface QuorumRule {
   }
 
   private static Threshold among(Level level, List<NodeId> order, Predicate<NodeId> counts) {
-    long places = 0;
-    for (int i = 0; i < order.size(); i++) {
-      places |= counts.test(order.get(i)) ? 1L << i : 0;
-    }
+    long places = Quorum.places(order, counts);
     return new Threshold(places, level.required(Long.bitCount(places)));
   }
 }

@@ -174,11 +174,7 @@ public abstract class ReplicaCoordination extends Coordination {
   }
 
   protected final long where(Predicate<NodeId> test) {
-    long places = 0;
-    for (int i = 0; i < nodes.size(); i++) {
-      places |= test.test(nodes.get(i)) ? 1L << i : 0;
-    }
-    return places;
+    return Quorum.places(nodes, test);
   }
 
   protected static boolean has(long places, int place) {

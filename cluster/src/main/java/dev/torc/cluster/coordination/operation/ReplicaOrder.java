@@ -132,7 +132,7 @@ public record ReplicaOrder(List<NodeId> nodes, int live) {
 
   /** The same for this level: a local level only counts replicas in this node's data centre. */
   public static ReplicaOrder of(PreferenceList replicas, Level level, EventContext context) {
-    return of(level.isLocal() ? local(replicas, context) : replicas, context);
+    return of(counted(replicas, level, context), context);
   }
 
   /** The same order, but with this node after all other live replicas. */
@@ -143,8 +143,11 @@ public record ReplicaOrder(List<NodeId> nodes, int live) {
     return new ReplicaOrder(others, live);
   }
 
-  /** The replicas in this node's data centre. */
-  public static PreferenceList local(PreferenceList replicas, EventContext context) {
+  /** The replicas that the level counts. For a local level these are the ones in this node's data centre. */
+  public static PreferenceList counted(PreferenceList replicas, Level level, EventContext context) {
+    if (!level.isLocal()) {
+      return replicas;
+    }
     var here = context.ring().dataCenter(context.self());
     return replicas.filtered(node -> context.ring().dataCenter(node).equals(here));
   }
@@ -174,7 +177,7 @@ public record ReplicaOrder(List<NodeId> nodes, int live) {
 
   /** Whether the level is reached only with a majority of all owners. A local one is, if enough of them are local. */
   public static boolean needsMajority(Level level, PreferenceList replicas, EventContext context) {
-    int counted = (level.isLocal() ? local(replicas, context) : replicas).owners();
+    int counted = counted(replicas, level, context).owners();
     return level.required(counted) >= Level.QUORUM.required(replicas.owners());
   }
 }

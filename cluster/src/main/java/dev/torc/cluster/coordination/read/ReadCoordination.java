@@ -92,8 +92,8 @@ public final class ReadCoordination extends ReplicaCoordination {
         : ReplicaOrder.of(replicas, read.level(), context).from(read.bound().holder().get());
     this.majority = Level.QUORUM.required(replicas.owners());
     track(order.nodes(), context);
-    this.answers = Quorum.of(read.level(), order.nodes(),
-        read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
+    this.answers = Quorum.of(read.level(), order.nodes(), ReplicaOrder.counted(replicas, read.level(), context),
+        context.ring());
     this.sources = new ReadSources(this, read, replicas, order.size());
     this.collection = new CollectionRead(read.selected(), sources);
     sources.needsLocks = ReplicaOrder.needsMajority(read.level(), replicas, context);

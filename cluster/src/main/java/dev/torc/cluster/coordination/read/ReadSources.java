@@ -84,11 +84,7 @@ final class ReadSources {
 
   /** The places of the sources that pass the test, one bit each. */
   long where(Predicate<Source> test) {
-    long places = 0;
-    for (int i = 0; i < all.size(); i++) {
-      places |= test.test(all.get(i)) ? 1L << i : 0;
-    }
-    return places;
+    return Quorum.places(all, test);
   }
 
   /** The same without the fallbacks. */

@@ -51,7 +51,7 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
     this.isIncrement = write.content().isIncrement();
     this.startedAt = context.now().steadyMillis();
     this.replicas = context.replicas(write.key(), write.terms());
-    var counting = level.isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
+    var counting = ReplicaOrder.counted(replicas, level, context);
     this.order = ReplicaOrder.of(counting, context);
     this.quorum = Quorum.of(level, order.nodes(), counting, context.ring());
     allowFor(write.valueBytes(), write.terms(), context.config());

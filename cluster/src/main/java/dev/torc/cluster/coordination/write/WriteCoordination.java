@@ -129,7 +129,7 @@ public final class WriteCoordination extends Coordination {
     super(target, write.terms().timeoutMillis());
     this.write = write;
     this.replicas = context.replicas(write.key(), write.terms());
-    this.counting = write.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
+    this.counting = ReplicaOrder.counted(replicas, write.level(), context);
     this.replication = newReplication(context);
     allowFor(write.valueBytes(), write.terms(), context.config());
   }
@@ -176,10 +176,7 @@ public final class WriteCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     place = context.writeOrder().enter(write.key());
-    long live = 0;
-    for (int i = 0; i < counting.size(); i++) {
-      live |= context.isLive(counting.nodes().get(i)) ? 1L << i : 0;
-    }
+    long live = Quorum.places(counting.nodes(), context::isLive);
     var refusal = Refusals.badLevel(write.terms(), false, context);
     if (refusal.isPresent()) {
       finish(refusal.get(), context);
@@ -291,7 +288,7 @@ public final class WriteCoordination extends Coordination {
       context.dropCalls(this);
       choosesAgain(context);
       replicas = context.replicas(write.key(), write.terms());
-      counting = write.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas;
+      counting = ReplicaOrder.counted(replicas, write.level(), context);
       if (phase == Phase.PUTTING_ABOVE) {
         putAbove(context);
       } else {
