@@ -19,35 +19,28 @@ public sealed interface DataCommand extends Command {
   /** A command about one key. */
   sealed interface OfOneKey extends DataCommand, OneKey {}
 
+  /** A command that changes keys. */
+  sealed interface Update extends DataCommand {
+    @Override
+    default Access access() {
+      return Access.WRITE;
+    }
+  }
+
   /** <a href="https://redis.io/commands/get">GET</a>: the value, or nil. */
   record Get(Bytes key) implements OfOneKey {}
 
   /** SET, SETEX, PSETEX: OK. */
-  record Set(Bytes key, Bytes value, Expiry expiry) implements OfOneKey {
-    @Override
-    public Access access() {
-      return Access.WRITE;
-    }
-  }
+  record Set(Bytes key, Bytes value, Expiry expiry) implements OfOneKey, Update {}
 
   /** DEL, UNLINK: the number of keys that existed. */
-  record Del(List<Bytes> keys) implements DataCommand {
-    @Override
-    public Access access() {
-      return Access.WRITE;
-    }
-  }
+  record Del(List<Bytes> keys) implements Update {}
 
   /** MGET: the values, with nil for each key that does not exist. */
   record MGet(List<Bytes> keys) implements DataCommand {}
 
   /** MSET: OK. If a key is named twice, its last value is stored. */
-  record MSet(List<Entry> entries) implements DataCommand {
-    @Override
-    public Access access() {
-      return Access.WRITE;
-    }
-
+  record MSet(List<Entry> entries) implements Update {
     @Override
     public List<Bytes> keys() {
       return entries.stream().map(Entry::key).toList();
@@ -171,17 +164,12 @@ public sealed interface DataCommand extends Command {
    * BITOP: combines the sources and writes the result to the destination. An empty result deletes the destination. The
    * reply is the size of the result.
    */
-  record BitOp(Operation operation, Bytes destination, List<Bytes> sources) implements DataCommand {
+  record BitOp(Operation operation, Bytes destination, List<Bytes> sources) implements Update {
     public enum Operation {
       AND,
       OR,
       XOR,
       NOT
-    }
-
-    @Override
-    public Access access() {
-      return Access.WRITE;
     }
 
     @Override

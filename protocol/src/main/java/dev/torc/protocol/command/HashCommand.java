@@ -25,19 +25,22 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
   /** A field and its value. */
   record Field(Bytes name, Bytes value) {}
 
-  // ---- reads of named fields
-
-  /** A command that reads fields by their names, and whose reply depends only on their values. */
-  sealed interface OfFields extends HashCommand {
-    List<Bytes> fields();
-
-    /** @param values in the order of the fields; empty for a field that does not exist */
-    RespValue reply(List<Optional<Bytes>> values);
-
+  /** A command that only reads. */
+  sealed interface Read extends HashCommand {
     @Override
     default Access access() {
       return Access.READ;
     }
+  }
+
+  // ---- reads of named fields
+
+  /** A command that reads fields by their names, and whose reply depends only on their values. */
+  sealed interface OfFields extends Read {
+    List<Bytes> fields();
+
+    /** @param values in the order of the fields; empty for a field that does not exist */
+    RespValue reply(List<Optional<Bytes>> values);
   }
 
   /** <a href="https://redis.io/commands/hget">HGET</a>: the value, or nil. */
@@ -62,16 +65,11 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
   }
 
   /** Reads whether one field exists, and the size of its value. */
-  sealed interface OfSize extends HashCommand {
+  sealed interface OfSize extends Read {
     Bytes field();
 
     /** @param size empty if the field does not exist */
     RespValue reply(Optional<Integer> size);
-
-    @Override
-    default Access access() {
-      return Access.READ;
-    }
   }
 
   /** HEXISTS: 1 or 0. */
@@ -91,14 +89,9 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
   }
 
   /** HTTL, HPTTL, HEXPIRETIME, HPEXPIRETIME: a number for each field. */
-  record Ttl(Bytes key, TtlForm form, List<Bytes> fields) implements HashCommand {
+  record Ttl(Bytes key, TtlForm form, List<Bytes> fields) implements Read {
     private static final long NO_FIELD = -2;
     private static final long NO_EXPIRY = -1;
-
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
 
     /**
      * @param expiriesUnixMillis in the order of the fields. A field that does not exist has none, and one that does not
@@ -127,14 +120,9 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
   // ---- reads of the whole hash
 
   /** A command that reads all fields, and whose reply depends only on them. */
-  sealed interface OfHash extends HashCommand {
+  sealed interface OfHash extends Read {
     /** @param fields empty if the key does not exist */
     RespValue reply(List<Field> fields, RandomGenerator random);
-
-    @Override
-    default Access access() {
-      return Access.READ;
-    }
   }
 
   /** HGETALL: a map. */
@@ -178,12 +166,7 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
   }
 
   /** HLEN: the number of fields. */
-  record Len(Bytes key) implements HashCommand {
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
-  }
+  record Len(Bytes key) implements Read {}
 
   /**
    * HSCAN: a part of the fields, and the cursor of the next part.
@@ -192,12 +175,7 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
    * @param pattern for the names; empty for all fields
    * @param count about how many fields to examine, at least 1
    */
-  record Scan(Bytes key, long cursor, Optional<Glob> pattern, long count, boolean namesOnly) implements HashCommand {
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
-
+  record Scan(Bytes key, long cursor, Optional<Glob> pattern, long count, boolean namesOnly) implements Read {
     /**
      * @param fields all that were examined
      * @param next 0 if there are no more

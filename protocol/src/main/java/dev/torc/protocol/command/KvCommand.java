@@ -31,6 +31,30 @@ public sealed interface KvCommand extends Command {
   /** The conditions of a write. An empty one is taken from the connection, the key's policy or the configuration. */
   record WriteTerms(Optional<Level> level, OptionalLong timeoutMillis) {}
 
+  /** A command that reads its keys. */
+  sealed interface Read extends KvCommand {
+    @Override
+    default Access access() {
+      return Access.READ;
+    }
+  }
+
+  /** A command that changes its keys. */
+  sealed interface Update extends KvCommand {
+    @Override
+    default Access access() {
+      return Access.WRITE;
+    }
+  }
+
+  /** A command that depends on all earlier ones, or concerns all later ones. */
+  sealed interface Barrier extends KvCommand {
+    @Override
+    default Access access() {
+      return Access.BARRIER;
+    }
+  }
+
   /** A command about one key. */
   sealed interface OfOneKey extends KvCommand, OneKey {}
 
@@ -39,12 +63,7 @@ public sealed interface KvCommand extends Command {
    *
    * @param field of a hash; empty for the value of the key
    */
-  record Get(Bytes key, Optional<Bytes> field, ReadTerms terms) implements OfOneKey {
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
-  }
+  record Get(Bytes key, Optional<Bytes> field, ReadTerms terms) implements OfOneKey, Read {}
 
   /**
    * KV.SET.
@@ -55,36 +74,17 @@ public sealed interface KvCommand extends Command {
    */
   record Set(Bytes key, Bytes value, Optional<Bytes> field, Optional<Bytes> context, Expiry expiry, WriteTerms terms)
       implements
-        OfOneKey {
-    @Override
-    public Access access() {
-      return Access.WRITE;
-    }
-  }
+        OfOneKey,
+        Update {}
 
   /** KV.DEL. */
-  record Del(Bytes key, Optional<Bytes> context, WriteTerms terms) implements OfOneKey {
-    @Override
-    public Access access() {
-      return Access.WRITE;
-    }
-  }
+  record Del(Bytes key, Optional<Bytes> context, WriteTerms terms) implements OfOneKey, Update {}
 
   /** KV.MGET: for each key the answer of KV.GET. {@code terms.after} is empty. */
-  record MGet(List<Bytes> keys, ReadTerms terms) implements KvCommand {
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
-  }
+  record MGet(List<Bytes> keys, ReadTerms terms) implements Read {}
 
   /** KV.MSET. If a key is named twice, its last value is stored. */
-  record MSet(List<DataCommand.Entry> entries, Expiry expiry, WriteTerms terms) implements KvCommand {
-    @Override
-    public Access access() {
-      return Access.WRITE;
-    }
-
+  record MSet(List<DataCommand.Entry> entries, Expiry expiry, WriteTerms terms) implements Update {
     @Override
     public List<Bytes> keys() {
       return entries.stream().map(DataCommand.Entry::key).toList();
@@ -92,12 +92,7 @@ public sealed interface KvCommand extends Command {
   }
 
   /** KV.EXPLAIN: the replicas of a key, its policy, and the versions that each replica has. */
-  record Explain(Bytes key) implements OfOneKey {
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
-  }
+  record Explain(Bytes key) implements OfOneKey, Read {}
 
   /** KV.LEVEL: changes the connection's levels, or shows them if neither changes. */
   record Levels(LevelChange read, LevelChange write) implements KvCommand {}
@@ -106,12 +101,7 @@ public sealed interface KvCommand extends Command {
   record SessionBegin() implements KvCommand {}
 
   /** KV.SESSION TOKEN: a token with which another connection can resume the session. */
-  record SessionToken() implements KvCommand {
-    @Override
-    public Access access() {
-      return Access.BARRIER;
-    }
-  }
+  record SessionToken() implements Barrier {}
 
   /** KV.SESSION RESUME. */
   record SessionResume(Bytes token) implements KvCommand {}
@@ -203,12 +193,7 @@ public sealed interface KvCommand extends Command {
   record PolicyList() implements KvCommand {}
 
   /** KV.POLICY DEL. */
-  record PolicyDel(Bytes prefix) implements KvCommand {
-    @Override
-    public Access access() {
-      return Access.BARRIER;
-    }
-  }
+  record PolicyDel(Bytes prefix) implements Barrier {}
 
   /**
    * KV.POLICY SET: changes the given attributes, at least one, and keeps the others.
@@ -217,12 +202,7 @@ public sealed interface KvCommand extends Command {
    * @param mode which path the commands take
    */
   record PolicySet(Bytes prefix, Optional<Conflict> conflict, Optional<Level> read, Optional<Level> write,
-      OptionalInt replicas, Optional<Mode> mode) implements KvCommand {
-    @Override
-    public Access access() {
-      return Access.BARRIER;
-    }
-  }
+      OptionalInt replicas, Optional<Mode> mode) implements Barrier {}
 
   /** Which path the commands on a key take. */
   enum Mode {
