@@ -139,6 +139,13 @@ public final class Words {
     }
   }
 
+  /** For a number of words that the table of commands cannot check. */
+  public static void refuseArityIf(boolean isWrong, String command) {
+    if (isWrong) {
+      throw new RefusedException(Errors.wrongArity(command));
+    }
+  }
+
   public static RefusedException syntax() {
     return new RefusedException(Errors.SYNTAX);
   }

@@ -149,9 +149,7 @@ public final class FieldExpiryParsing {
   /** The number of words from FIELDS to the last field. */
   private int takeFields(int at, int step, String countError) {
     Words.refuseIf(!fields.isEmpty(), Errors.FIELDS_TWICE);
-    if (at + 1 == words.size()) {
-      throw new RefusedException(Errors.wrongArity(command));
-    }
+    Words.refuseArityIf(at + 1 == words.size(), command);
     long count = Words.integer(words.get(at + 1), countError);
     Words.refuseIf(count < 1 || count > Integer.MAX_VALUE, countError);
     Words.refuseIf(count * step > words.size() - at - 2, Errors.TOO_FEW_FIELDS);

@@ -28,9 +28,7 @@ public final class HashParsing {
   }
 
   private static List<Field> fields(List<Bytes> words, String command) {
-    if (words.size() % 2 == 1) {
-      throw new RefusedException(Errors.wrongArity(command));
-    }
+    Words.refuseArityIf(words.size() % 2 == 1, command);
     return pairs(words.subList(2, words.size()));
   }
 

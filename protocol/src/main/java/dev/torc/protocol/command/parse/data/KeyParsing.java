@@ -22,9 +22,7 @@ public final class KeyParsing {
 
   /** @param command the name for the error text */
   static List<DataCommand.Entry> entries(List<Bytes> words, String command) {
-    if (words.size() % 2 == 0) {
-      throw new RefusedException(Errors.wrongArity(command));
-    }
+    Words.refuseArityIf(words.size() % 2 == 0, command);
     var entries = new ArrayList<DataCommand.Entry>(words.size() / 2);
     for (int i = 1; i < words.size(); i += 2) {
       entries.add(new DataCommand.Entry(words.get(i), words.get(i + 1)));

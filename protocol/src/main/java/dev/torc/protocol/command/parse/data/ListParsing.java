@@ -9,7 +9,6 @@ import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.ListCommand.Side;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Parsing;
-import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
@@ -91,9 +90,7 @@ public final class ListParsing {
   /** @param name {@code lpop} or {@code rpop} */
   public static Parsing pop(Side side, String name) {
     return words -> {
-      if (words.size() > 3) {
-        throw new RefusedException(Errors.wrongArity(name));
-      }
+      Words.refuseArityIf(words.size() > 3, name);
       return new ListCommand.Pop(words.get(1), side, PopOptions.count(words));
     };
   }

@@ -26,9 +26,7 @@ public final class SortedSetParsing {
   /** @param name {@code zrank} or {@code zrevrank} */
   public static Parsing rank(String name) {
     return words -> {
-      if (words.size() > 4) {
-        throw new RefusedException(Errors.wrongArity(name));
-      }
+      Words.refuseArityIf(words.size() > 4, name);
       Words.refuseIf(words.size() == 4 && !words.get(3).isWord("WITHSCORE"), Errors.SYNTAX);
       return new SortedSetCommand.Rank(words.get(1), words.get(2), name.equals("zrevrank"), words.size() == 4);
     };

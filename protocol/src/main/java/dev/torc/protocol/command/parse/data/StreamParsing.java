@@ -148,7 +148,7 @@ public final class StreamParsing {
     }
     var trimming = options.trimming(false);
     int fields = words.size() - options.at - 1;
-    Words.refuseIf(fields < 2 || fields % 2 == 1, Errors.wrongArity("xadd"));
+    Words.refuseArityIf(fields < 2 || fields % 2 == 1, "xadd");
     Words.refuseIf(millis.orElse(1) == 0 && sequence.orElse(1) == 0, StreamErrors.ZERO_ID);
     return new StreamCommand.Add(words.get(1), millis, sequence, Words.from(words, options.at + 1), trimming,
         options.creates);

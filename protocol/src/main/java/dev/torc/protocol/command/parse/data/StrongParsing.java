@@ -60,9 +60,7 @@ public final class StrongParsing {
   }
 
   public static Command delEx(List<Bytes> words) {
-    if (words.size() != 2 && words.size() != 4) {
-      throw new RefusedException(Errors.wrongArity("delex"));
-    }
+    Words.refuseArityIf(words.size() != 2 && words.size() != 4, "delex");
     var condition = words.size() == 2
         ? Condition.ALWAYS
         : ConditionOption.comparison(words.get(2), words.get(3));

@@ -18,9 +18,7 @@ public final class ConnectionParsing {
   private ConnectionParsing() {}
 
   public static Command ping(List<Bytes> words) {
-    if (words.size() > 2) {
-      throw new RefusedException(Errors.wrongArity("ping"));
-    }
+    Words.refuseArityIf(words.size() > 2, "ping");
     return new ConnectionCommand.Ping(words.size() == 2 ? Optional.of(words.get(1)) : Optional.empty());
   }
 
