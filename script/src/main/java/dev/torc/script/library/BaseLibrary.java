@@ -169,9 +169,7 @@ final class BaseLibrary {
   private static Object setMetatable(Arguments in) {
     Object metatable = in.at(2);
     var table = in.table(1);
-    if (in.size() < 2 || metatable != null && !(metatable instanceof LuaTable)) {
-      throw in.wrong(2, "nil or table expected");
-    }
+    in.refuseIf(in.size() < 2 || metatable != null && !(metatable instanceof LuaTable), 2, "nil or table expected");
     if (table.metatable() != null && table.metatable().get(PROTECTION) != null) {
       throw in.error("cannot change a protected metatable");
     }
@@ -208,9 +206,7 @@ final class BaseLibrary {
     if (index < 0) {
       index += in.size();
     }
-    if (index < 1) {
-      throw in.wrong(1, "index out of range");
-    }
+    in.refuseIf(index < 1, 1, "index out of range");
     return in.from(Math.min(index, in.size()) + 1);
   }
 
@@ -239,9 +235,7 @@ final class BaseLibrary {
       return Operators.toNumber(in.value(1));
     }
     var text = in.text(1);
-    if (base < 2 || base > 36) {
-      throw in.wrong(2, "base out of range");
-    }
+    in.refuseIf(base < 2 || base > 36, 2, "base out of range");
     return IntegerText.parse(text, base);
   }
 

@@ -44,9 +44,7 @@ final class JsonDecoder {
   }
 
   static Object apply(Arguments in, JsonSettings settings) {
-    if (in.size() != 1) {
-      throw in.wrong(1, "expected 1 argument");
-    }
+    in.refuseIf(in.size() != 1, 1, "expected 1 argument");
     var decoder = new JsonDecoder(in, settings);
     if (decoder.text.length >= 2 && (decoder.text[0] == 0 || decoder.text[1] == 0)) {
       throw in.error("JSON parser does not support UTF-16 or UTF-32");

@@ -24,9 +24,7 @@ final class JsonEncoder {
   }
 
   static Object apply(Arguments in, JsonSettings settings) {
-    if (in.size() != 1) {
-      throw in.wrong(1, "expected 1 argument");
-    }
+    in.refuseIf(in.size() != 1, 1, "expected 1 argument");
     var encoder = new JsonEncoder(in, settings);
     if (in.at(1) instanceof LuaTable table) {
       encoder.addTable(table, 1);

@@ -25,9 +25,7 @@ final class JsonSettings {
   private boolean keepsBuffer = true;
 
   private static void checkCount(Arguments in, int most) {
-    if (in.size() > most) {
-      throw in.wrong(most + 1, "found too many arguments");
-    }
+    in.refuseIf(in.size() > most, most + 1, "found too many arguments");
   }
 
   private static double number(Arguments in, int argument, int current, int least, int most, IntConsumer setting) {

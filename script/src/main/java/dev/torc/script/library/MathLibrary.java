@@ -100,17 +100,13 @@ final class MathLibrary {
       }
       case 1 -> {
         int high = in.int32(1);
-        if (high < 1) {
-          throw in.wrong(1, "interval is empty");
-        }
+        in.refuseIf(high < 1, 1, "interval is empty");
         return Math.floor(number * high) + 1;
       }
       case 2 -> {
         int low = in.int32(1);
         int high = in.int32(2);
-        if (low > high) {
-          throw in.wrong(2, "interval is empty");
-        }
+        in.refuseIf(low > high, 2, "interval is empty");
         return Math.floor(number * (high - low + 1)) + low;
       }
       default -> throw in.error("wrong number of arguments");

@@ -29,9 +29,7 @@ final class MessagePackLibrary {
   // ---- writing
 
   private static Object pack(Arguments in) {
-    if (in.size() == 0) {
-      throw in.wrong(0, "MessagePack pack needs input.");
-    }
+    in.refuseIf(in.size() == 0, 0, "MessagePack pack needs input.");
     var result = new TextBuilder(in.memory());
     for (int i = 1; i <= in.size(); i++) {
       add(in, result, in.at(i), 0);

@@ -76,9 +76,7 @@ final class StringLibrary {
     byte[] octets = new byte[in.size()];
     for (int i = 0; i < octets.length; i++) {
       int octet = in.int32(i + 1);
-      if ((octet & 0xff) != octet) {
-        throw in.wrong(i + 1, "invalid value");
-      }
+      in.refuseIf((octet & 0xff) != octet, i + 1, "invalid value");
       octets[i] = (byte) octet;
     }
     return in.string(octets);

@@ -134,9 +134,7 @@ final class StructLibrary {
         case 'c', 's' -> {
           var text = in.text(argument++);
           int size = layout.size == 0 ? text.size() : (int) layout.size;
-          if (text.size() < size) {
-            throw in.wrong(argument, "string too short");
-          }
+          in.refuseIf(text.size() < size, argument, "string too short");
           result.add(text.array(), 0, size);
           if (layout.option == 's') {
             result.add(0);
@@ -161,9 +159,7 @@ final class StructLibrary {
     var layout = new Layout(in);
     var data = in.text(2);
     long position = in.integer(3, 1) - 1;
-    if (position == -1) {
-      throw in.wrong(3, "offset must be 1 or greater");
-    }
+    in.refuseIf(position == -1, 3, "offset must be 1 or greater");
     var values = new ArrayList<Object>();
     while (layout.next()) {
       position += layout.padding(position);
@@ -241,12 +237,8 @@ final class StructLibrary {
     long position = 0;
     while (layout.next()) {
       position += layout.padding(position);
-      if (layout.option == 's') {
-        throw in.wrong(1, "option 's' has no fixed size");
-      }
-      if (layout.option == 'c' && layout.size == 0) {
-        throw in.wrong(1, "option 'c0' has no fixed size");
-      }
+      in.refuseIf(layout.option == 's', 1, "option 's' has no fixed size");
+      in.refuseIf(layout.option == 'c' && layout.size == 0, 1, "option 'c0' has no fixed size");
       if (!CharClass.isLetter(layout.option) && !NumberScanner.isDigit(layout.option)) {
         layout.control();
       }

@@ -154,6 +154,13 @@ public final class Arguments {
     return machine.faults().withoutPlace(message);
   }
 
+  /** Raises {@link #wrong} if the condition holds. Lua's own libraries have {@code luaL_argcheck} for that. */
+  public void refuseIf(boolean isWrong, int number, String reason) {
+    if (isWrong) {
+      throw wrong(number, reason);
+    }
+  }
+
   /** {@code bad argument #1 to 'rep' (...)}. */
   public LuaError wrong(int number, String reason) {
     var named = calledName();
