@@ -183,8 +183,8 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
     list(page, by, reply, listed -> {
       var matcher = new GlobMatcher();
       var keys = matcher.filter(page.pattern(), listed.keys(), Key::bytes);
-      Consumer<Stream<Key>> then = found -> reply.accept(
-          RespValue.array(RespValue.bulk(Long.toString(listed.next().cursor())), bulks(found.map(Key::bytes))));
+      Consumer<Stream<Key>> then = found -> reply.accept(RespValue.array(
+          RespValue.bulk(Long.toString(listed.next().cursor())), RespValue.bulks(found.map(Key::bytes).toList())));
       if (matcher.isExhausted()) {
         reply.accept(GlobMatcher.error());
       } else if (type.isEmpty() || keys.isEmpty()) {
@@ -236,9 +236,5 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
   private void flush(int database, ConnectionTerms by, Consumer<RespValue> reply) {
     requests.ask(new Request.Flush(database, by.levels()), true, by,
         outcome -> reply.accept(outcome instanceof Outcome.Flushed ? RespValue.OK : OutcomeReplies.error(outcome)));
-  }
-
-  private static RespValue bulks(Stream<Bytes> keys) {
-    return RespValue.array(keys.map(RespValue::bulk).toList());
   }
 }

@@ -47,7 +47,7 @@ public record Streams(CommandRun run) {
   }
 
   static RespValue reply(StreamEntry entry) {
-    return RespValue.array(reply(entry.id()), RespValue.array(entry.fields().stream().map(RespValue::bulk).toList()));
+    return RespValue.array(reply(entry.id()), RespValue.bulks(entry.fields()));
   }
 
   static RespValue reply(List<StreamEntry> entries) {

@@ -47,8 +47,7 @@ public record KeyListings(CommandRun run) {
 
   private RespValue scan(KeyspaceCommand.Scan scan) {
     var page = page(scan.cursor(), (int) Math.min(scan.count(), PAGE), scan.pattern(), scan.type());
-    return RespValue.array(RespValue.bulk(Long.toUnsignedString(page.next())),
-        RespValue.array(page.items().stream().map(RespValue::bulk).toList()));
+    return RespValue.array(RespValue.bulk(Long.toUnsignedString(page.next())), RespValue.bulks(page.items()));
   }
 
   private Optional<Bytes> firstFrom(long cursor) {

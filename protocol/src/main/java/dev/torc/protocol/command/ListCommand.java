@@ -103,7 +103,7 @@ public sealed interface ListCommand extends CollectionCommand {
     /** @param removed empty if the key does not exist, or if the count is 0 */
     public RespValue reply(List<Bytes> removed, boolean existed) {
       if (count.isPresent()) {
-        return existed ? array(removed) : RespValue.NIL_ARRAY;
+        return existed ? RespValue.bulks(removed) : RespValue.NIL_ARRAY;
       }
       return existed ? RespValue.bulk(removed.getFirst()) : RespValue.NIL;
     }
@@ -122,7 +122,7 @@ public sealed interface ListCommand extends CollectionCommand {
     public static final RespValue NOTHING = RespValue.NIL_ARRAY;
 
     public RespValue reply(Bytes key, List<Bytes> removed) {
-      return RespValue.array(RespValue.bulk(key), array(removed));
+      return RespValue.array(RespValue.bulk(key), RespValue.bulks(removed));
     }
   }
 
@@ -164,9 +164,5 @@ public sealed interface ListCommand extends CollectionCommand {
     public RespValue nothing() {
       return waitMillis.isPresent() ? RespValue.NIL_ARRAY : RespValue.NIL;
     }
-  }
-
-  private static RespValue array(List<Bytes> elements) {
-    return RespValue.array(elements.stream().map(RespValue::bulk).toList());
   }
 }

@@ -64,8 +64,7 @@ public sealed interface SetCommand extends CollectionCommand {
     public RespValue reply(List<Bytes> members, long next) {
       var matcher = new GlobMatcher();
       var found = matcher.filter(pattern, members, member -> member);
-      return matcher
-          .orError(RespValue.array(RespValue.bulk(Long.toUnsignedString(next)), RespValue.array(bulks(found))));
+      return matcher.orError(RespValue.array(RespValue.bulk(Long.toUnsignedString(next)), RespValue.bulks(found)));
     }
   }
 
@@ -134,10 +133,6 @@ public sealed interface SetCommand extends CollectionCommand {
   }
 
   private static RespValue set(List<Bytes> members) {
-    return new RespValue.SetReply(bulks(members));
-  }
-
-  private static List<RespValue> bulks(List<Bytes> members) {
-    return members.stream().map(RespValue::bulk).toList();
+    return new RespValue.SetReply(members.stream().map(RespValue::bulk).toList());
   }
 }
