@@ -1,10 +1,8 @@
 package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.membership.GossipEffect;
-import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
-import java.util.Collection;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -12,10 +10,10 @@ import org.slf4j.LoggerFactory;
 final class GossipLog {
   private static final Logger LOG = LoggerFactory.getLogger(GossipLog.class);
 
-  private final Supplier<? extends Collection<Member>> members;
+  private final Function<NodeId, String> name;
 
-  GossipLog(Supplier<? extends Collection<Member>> members) {
-    this.members = members;
+  GossipLog(Function<NodeId, String> name) {
+    this.name = name;
   }
 
   void write(GossipEffect effect) {
@@ -28,12 +26,12 @@ final class GossipLog {
       case GossipEffect.PoliciesChanged changed ->
         LOG.info("policies of {} key prefixes", changed.policies().whole().said().size());
       case GossipEffect.RingChanged changed -> LOG.info("ring of {} nodes", changed.members().size());
-      case GossipEffect.PeerUp up -> LOG.info("node {} is up", name(up.peer()));
+      case GossipEffect.PeerUp up -> LOG.info("node {} is up", name.apply(up.peer()));
       case GossipEffect.PeerUnreached silent ->
-        LOG.info("node {} is silent and cannot be reached", name(silent.peer()));
-      case GossipEffect.PeerDown down -> LOG.info("node {} is down, as its monitors agree", name(down.peer()));
+        LOG.info("node {} is silent and cannot be reached", name.apply(silent.peer()));
+      case GossipEffect.PeerDown down -> LOG.info("node {} is down, as its monitors agree", name.apply(down.peer()));
       case GossipEffect.Formed formed -> LOG.info("the cluster has formed");
-      case GossipEffect.FitnessChanged changed -> LOG.debug("{} has another fitness", name(changed.member()));
+      case GossipEffect.FitnessChanged changed -> LOG.debug("{} has another fitness", name.apply(changed.member()));
       case GossipEffect.ClockJudged judged -> write(judged);
       case GossipEffect.Refused refused -> LOG.error("this node cannot join: {}", refused.reason());
       case GossipEffect.Outlived outlived ->
@@ -55,10 +53,5 @@ final class GossipLog {
               + " corrected",
           Math.abs(judged.behindMillis()), judged.behindMillis() < 0 ? "ahead of" : "behind");
     }
-  }
-
-  private String name(NodeId node) {
-    return members.get().stream().filter(member -> member.id().equals(node)).map(Member::name).findFirst()
-        .orElse(node.toString());
   }
 }

@@ -1,8 +1,10 @@
 package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.membership.Contact;
+import dev.torc.cluster.membership.GossipEffect;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.NodeLoad;
@@ -51,8 +53,9 @@ public final class GossipVerticle extends VerticleBase {
   private final Datagrams datagrams;
   private final Surroundings around;
   private final ViewBuilder publication;
-  private final EffectsInOrder doing;
+  private final StateFetch states;
   private final Topologies topologies;
+  private final GossipLog log;
   private long nextLoadMillis;
 
   /** @param keys for the key of {@code shared} */
@@ -65,16 +68,16 @@ public final class GossipVerticle extends VerticleBase {
     this.around = around;
     this.publication = new ViewBuilder(gossiper, shared, around.replicas(), around.keeping(), keys,
         around.saved().topology().isPresent());
-    this.doing = new EffectsInOrder(gossiper, publication, datagrams, states, around);
-    this.topologies = new Topologies(gossiper, publication, around.keeping(), around.saved(), doing::perform,
+    this.states = states;
+    this.topologies = new Topologies(gossiper, publication, around.keeping(), around.saved(), this::perform,
         shared::post, around.onRemoved(), around.onCurrent());
+    this.log = new GossipLog(topologies::name);
   }
 
   @Override
   public Future<?> start() {
-    shared.receive(context, this::onChange, entries -> doing.perform(gossiper.onPolicies(entries, SystemClock.now())));
-    shared.receive(topologies);
-    doing.begin(context, topology -> topologies.onMessage(gossiper.self().id(), new TopologyMessage.Chosen(topology)));
+    shared.receive(context, this::onChange, entries -> perform(gossiper.onPolicies(entries, SystemClock.now())),
+        topologies);
     socket.handler(packet -> context.runOnContext(nothing -> onPacket(packet)));
     return socket.listen(around.port(), around.bind()).onSuccess(listening -> context.runOnContext(nothing -> {
       onTick();
@@ -92,7 +95,7 @@ public final class GossipVerticle extends VerticleBase {
     var announced = Promise.<Void>promise();
     context.runOnContext(nothing -> {
       try {
-        doing.perform(gossiper.onService(service, SystemClock.now()));
+        perform(gossiper.onService(service, SystemClock.now()));
       } finally {
         announced.complete();
       }
@@ -114,11 +117,11 @@ public final class GossipVerticle extends VerticleBase {
       nextLoadMillis = now.steadyMillis() + 2000;
       gossiper.onLoad(around.load().get());
     }
-    doing.perform(gossiper.onTick(now));
+    perform(gossiper.onTick(now));
     NodeClock.of(vertx).follow(gossiper.time());
-    doing.perform(gossiper.onFitness(around.fitness().apply(now), now));
+    perform(gossiper.onFitness(around.fitness().apply(now), now));
     publication.reviewKey();
-    doing.perform(gossiper.onAccess(access(), now));
+    perform(gossiper.onAccess(access(), now));
     topologies.onTick(now);
     publication.onTick(now);
   }
@@ -142,7 +145,7 @@ public final class GossipVerticle extends VerticleBase {
         return;
       }
       var from = new Contact(packet.sender().host(), packet.sender().port(), GossipCodec.format(datagram));
-      doing.perform(gossiper.onGossip(message, from, SystemClock.now()));
+      perform(gossiper.onGossip(message, from, SystemClock.now()));
     } catch (MalformedException garbage) {
       datagrams.onIgnored(packet, garbage);
     }
@@ -150,7 +153,52 @@ public final class GossipVerticle extends VerticleBase {
 
   private boolean onChange(PolicyChange change) {
     var effects = gossiper.onPolicy(change.prefix(), change.policy(), SystemClock.now());
-    doing.perform(effects);
+    perform(effects);
     return !effects.isEmpty();
+  }
+
+  /** Keeps the order. An effect that relies on a write to the disk follows only after that write. */
+  private void perform(List<GossipEffect> effects) {
+    for (int i = 0; i < effects.size(); i++) {
+      if (effects.get(i) instanceof GossipEffect.MembersChanged changed
+          && !publication.onMembers(changed.members())) {
+        perform(gossiper.onUnsaved(effects.subList(i + 1, effects.size())));
+        return;
+      }
+      perform(effects.get(i));
+    }
+  }
+
+  /** The topology comes first, because it says whose entries are taken. */
+  private void onState(GossipMessage state, Contact from) {
+    if (state instanceof GossipMessage.State it && !gossiper.isForeign(it)) {
+      it.topology().map(TopologyMessage.Chosen::new)
+          .ifPresent(chosen -> topologies.onMessage(gossiper.self().id(), chosen));
+    }
+    perform(gossiper.onGossip(state, from, SystemClock.now()));
+  }
+
+  private void perform(GossipEffect effect) {
+    log.write(effect);
+    switch (effect) {
+      case GossipEffect.SendGossip send ->
+        datagrams.send(vertx, GossipCodec.encode(send.message(), send.to().format()), send.to());
+      case GossipEffect.FetchState fetch ->
+        states.fetch(fetch.from(), state -> context.runOnContext(nothing -> onState(state, fetch.from())));
+      case GossipEffect.MembersChanged kept -> {
+      }
+      case GossipEffect.PoliciesChanged changed -> publication.onPolicies(changed.policies());
+      case GossipEffect.RingChanged changed -> publication.onRing(changed.members());
+      case GossipEffect.PeerUp up -> publication.publish();
+      case GossipEffect.PeerUnreached silent -> publication.publish();
+      case GossipEffect.PeerDown down -> publication.publish();
+      case GossipEffect.FitnessChanged changed -> publication.publish();
+      case GossipEffect.Formed formed -> publication.publish();
+      case GossipEffect.ClockJudged judged -> publication.onClock(judged.isTrusted());
+      case GossipEffect.Refused refused -> around.onRefused().accept(refused.reason(), gossiper.members());
+      case GossipEffect.Outlived outlived -> around.onOutlived().accept(outlived.generation(), gossiper.members());
+      case GossipEffect.NewcomerRefused refused -> {
+      }
+    }
   }
 }

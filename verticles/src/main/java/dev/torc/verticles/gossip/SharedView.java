@@ -37,11 +37,11 @@ public final class SharedView {
   private volatile CouncilState council = CouncilState.NONE;
   private volatile Judged judged;
   private volatile Receiver receiver;
-  private volatile Topologies topologies;
   private volatile boolean arePoliciesSaved = true;
   private volatile BiConsumer<List<NodeId>, PeerMessage> outlet = (nodes, lost) -> {};
 
-  private record Receiver(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries) {}
+  private record Receiver(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries,
+      Topologies topologies) {}
 
   private record Judged(Ring ring, Tolerance tolerance) {}
 
@@ -121,8 +121,9 @@ public final class SharedView {
   }
 
   /** From now on, changes are passed to {@code changes} on the given context. It returns false if there is no room. */
-  void receive(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries) {
-    receiver = new Receiver(context, changes, entries);
+  void receive(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries,
+      Topologies topologies) {
+    receiver = new Receiver(context, changes, entries, topologies);
   }
 
   /**
@@ -171,29 +172,26 @@ public final class SharedView {
     return others.size();
   }
 
-  void receive(Topologies latest) {
-    topologies = latest;
-  }
-
   /** Passes a message about the topology on. Without gossip it is lost, and its sender asks again. */
   public void onMessage(PeerMessage.OfTopology message) {
-    onWorker(() -> topologies.onMessage(message.from(), message.message()));
+    onWorker(() -> receiver.topologies.onMessage(message.from(), message.message()));
   }
 
   /** Passes on what this node knows of slots that are moving. */
   public void onProgress(Progress progress) {
-    onWorker(() -> topologies.onProgress(progress));
+    onWorker(() -> receiver.topologies.onProgress(progress));
   }
 
   /** Asks for a change of the topology. The result arrives on the given context. */
   public void change(TopologyRequest request, Context context, Consumer<TopologyRequest.Result> callback) {
-    onWorker(() -> topologies.request(request,
+    onWorker(() -> receiver.topologies.request(request,
         result -> context.runOnContext(back -> callback.accept(result))));
   }
 
   /** Has this node decide alone, because the council is lost. */
   public void recover(List<NodeId> lost, Context context, Consumer<TopologyRequest.Result> callback) {
-    onWorker(() -> topologies.recover(lost, result -> context.runOnContext(back -> callback.accept(result))));
+    onWorker(() -> receiver.topologies.recover(lost,
+        result -> context.runOnContext(back -> callback.accept(result))));
   }
 
   private void onWorker(Runnable event) {

@@ -313,7 +313,7 @@ public final class Topologies {
     keeping.votes(votes);
   }
 
-  private String name(NodeId node) {
+  String name(NodeId node) {
     return gossiper.members().stream().filter(member -> member.id().equals(node)).map(Member::name).findFirst()
         .orElse(node.toString());
   }
