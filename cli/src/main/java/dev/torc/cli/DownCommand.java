@@ -32,7 +32,6 @@ final class DownCommand extends Subcommand {
         ? "No node runs in " + directory
         : "Stopped " + LocalCluster.names(running) + "; the data stays in " + directory);
     Partition.healRecorded(directory, out());
-    out().flush();
     return 0;
   }
 

@@ -21,7 +21,6 @@ final class HealCommand extends Subcommand {
     var layout = ClusterLayout.recorded(data);
     new Partition(layout).heal();
     out().println("All nodes of " + layout.data() + " reach each other.");
-    out().flush();
     return 0;
   }
 }

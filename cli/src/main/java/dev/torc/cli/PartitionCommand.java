@@ -38,7 +38,6 @@ final class PartitionCommand extends Subcommand {
     out().println(LocalCluster.names(minority) + " cut off from "
         + LocalCluster.names(homes.stream().filter(home -> !minority.contains(home)).toList())
         + "; clients reach all of them. Join them again with: " + ProgramName.with("heal --data " + data));
-    out().flush();
     return 0;
   }
 }

@@ -50,15 +50,13 @@ final class RestoreCommand extends Subcommand {
 
   @Override
   public Integer call() {
-    var out = out();
     var addresses = addresses();
     checkTarget();
-    try (var copies = BackupCopies.of(sources, backup, targets, target.toAbsolutePath().getParent(), out::println)) {
+    try (var copies = BackupCopies.of(sources, backup, targets, target.toAbsolutePath().getParent(), out()::println)) {
       new Restore(copies.directories(), addresses, target, force).run()
-          .forEach(node -> out.println(node.directory() + "  for " + node.address().host() + ":"
+          .forEach(node -> out().println(node.directory() + "  for " + node.address().host() + ":"
               + node.address().port() + ", " + node.keys() + " keys"));
-      out.println("Move each directory to its machine, as the data directory of the node, and start all nodes.");
-      out.flush();
+      out().println("Move each directory to its machine, as the data directory of the node, and start all nodes.");
       return 0;
     } catch (EngineException | MalformedException failed) {
       throw new StartException(failed.getMessage(), failed);

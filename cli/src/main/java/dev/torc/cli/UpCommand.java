@@ -106,7 +106,6 @@ final class UpCommand extends Subcommand {
     Runtime.getRuntime().addShutdownHook(hook);
     if (Partition.isRecorded(layout.data())) {
       out.println("The nodes cannot agree during a partition. End it with: " + ProgramName.with("heal --data " + data));
-      out.flush();
     }
     RingView view = bringUp(cluster, nodeLauncher, layout, patience);
     out.print(RingTable.render(view));
@@ -114,11 +113,9 @@ final class UpCommand extends Subcommand {
     if (detach) {
       Runtime.getRuntime().removeShutdownHook(hook);
       out.println("The nodes keep running. Stop them with: " + ProgramName.with("down --data " + data));
-      out.flush();
       return 0;
     }
     out.println(ending(cluster, layout));
-    out.flush();
     cluster.follow(patience);
     return 0;
   }

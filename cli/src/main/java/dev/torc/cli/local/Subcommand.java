@@ -5,7 +5,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** A command of {@code torc} that prints. It returns the exit code. */
+/** A command of {@code torc} that prints. It returns the exit code. Its writers flush each println and printf. */
 public abstract class Subcommand implements Callable<Integer> {
   @Spec
   protected CommandSpec spec;

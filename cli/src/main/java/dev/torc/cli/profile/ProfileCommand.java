@@ -51,20 +51,17 @@ public final class ProfileCommand extends Subcommand {
     int length = ClusterLayout.count("--seconds", seconds, 1, MOST_SECONDS);
     var target = target();
     Path result = result(target);
-    var printer = out();
     try (var profiler = new Profiler(target.name(), target.process(), Profiler.libraries())) {
       boolean hasKernel = profiler.start(length, isText(result));
-      printer.println("Observing " + target.name() + " for " + length + " s");
-      printer.flush();
+      out().println("Observing " + target.name() + " for " + length + " s");
       new Patience().until(() -> !target.process().isAlive(), Duration.ofSeconds(length));
       Files.write(result, profiler.stop());
-      printer.println("Wrote " + result + (hasKernel
+      out().println("Wrote " + result + (hasKernel
           ? ""
           : ". It does not show the kernel's functions, because this process may not read performance events"));
     } catch (IOException failed) {
       throw new StartException(result + " cannot be written: " + failed, failed);
     }
-    printer.flush();
     return 0;
   }
 

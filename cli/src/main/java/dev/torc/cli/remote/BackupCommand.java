@@ -84,11 +84,9 @@ public final class BackupCommand extends Subcommand {
     var id = UUID.randomUUID().toString();
     var copies = askAll(nodes, node -> finish(node.within(PREPARE_MILLIS), id), failures);
     copies.forEach((node, directory) -> out().println(node + "  " + nodes.get(node).host() + ":" + directory));
-    out().flush();
     report(failures, copies.isEmpty());
     out().println("Copy these directories to another machine, and then delete them. From the copies, "
         + ProgramName.with("restore") + " founds a new cluster.");
-    out().flush();
     return failures.isEmpty() ? 0 : 1;
   }
 
@@ -133,13 +131,11 @@ public final class BackupCommand extends Subcommand {
 
   private void report(Map<String, String> failures, boolean isEmpty) {
     failures.forEach((node, why) -> err().println("torc: there is no copy of " + node + ": " + why));
-    err().flush();
     if (isEmpty) {
       throw new StartException("no node was copied");
     }
     if (!failures.isEmpty()) {
       err().println("torc: a restore needs copies of at least half of the replicas of each key");
-      err().flush();
     }
   }
 }

@@ -54,7 +54,6 @@ public final class BackupsCommand extends Subcommand {
                 it.bytes(), String.join(", ", it.copies().stream().map(BackupManifest.Copy::name).toList())));
       }
     }
-    out().flush();
     return exitCode;
   }
 

@@ -51,7 +51,6 @@ abstract class ChangeCommand extends Subcommand {
     } else {
       follow();
     }
-    out().flush();
     return 0;
   }
 
@@ -64,7 +63,6 @@ abstract class ChangeCommand extends Subcommand {
       var progress = String.join("; ", lines);
       if (!progress.equals(last[0])) {
         out().println(progress);
-        out().flush();
       }
       last[0] = progress;
       return progress.equals(DONE) || new Patience().rest(900);

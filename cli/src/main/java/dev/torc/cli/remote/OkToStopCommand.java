@@ -36,7 +36,6 @@ public final class OkToStopCommand extends Subcommand {
       if (!line.equals(printed)) {
         printed = line;
         out().println(line);
-        out().flush();
       }
       if (harm.isEmpty() || !waits) {
         return harm.isEmpty() ? 0 : 1;
