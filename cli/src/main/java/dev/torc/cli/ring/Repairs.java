@@ -1,11 +1,11 @@
 package dev.torc.cli.ring;
 
-import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /**
  * The repairs that the nodes of a cluster have still to do. Each node knows only its own, so every node that the first
@@ -17,9 +17,6 @@ import java.util.concurrent.Executors;
 public record Repairs(List<RingView> views, List<String> silent) {
   /** Comparisons may be late while there is much to repair. A delay of more intervals than this is reported. */
   private static final int LATE_INTERVALS = 6;
-
-  /** The view of one node, or the name of a node that did not answer. */
-  private record Asked(RingView view, String silent) {}
 
   /**
    * The last comparison of two nodes.
@@ -47,27 +44,20 @@ public record Repairs(List<RingView> views, List<String> silent) {
   public static Repairs ask(RingView first, Login login) {
     var views = new ArrayList<>(List.of(first));
     var silent = new ArrayList<String>();
+    var asked = new LinkedHashMap<RingView.Member, Future<RingView>>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var asked = first.othersUp().stream().map(node -> CompletableFuture.supplyAsync(() -> ask(node, login), threads))
-          .toList();
-      for (var answer : asked) {
-        var said = answer.join();
-        if (said.view == null) {
-          silent.add(said.silent);
-        } else {
-          views.add(said.view);
-        }
+      for (var node : first.othersUp()) {
+        asked.put(node, threads.submit(() -> node.query(NodeQuery.SURVEY_MILLIS, login).ask()));
       }
     }
+    asked.forEach((node, answer) -> {
+      if (answer.state() == Future.State.SUCCESS) {
+        views.add(answer.resultNow());
+      } else {
+        silent.add(node.name() + " (" + node.address() + ")");
+      }
+    });
     return new Repairs(views, silent);
-  }
-
-  private static Asked ask(RingView.Member node, Login login) {
-    try {
-      return new Asked(node.query(NodeQuery.SURVEY_MILLIS, login).ask(), null);
-    } catch (IOException | RuntimeException unreached) {
-      return new Asked(null, node.name() + " (" + node.address() + ")");
-    }
   }
 
   /** One line for each repair that is still to do; none if all replicas are complete. */
