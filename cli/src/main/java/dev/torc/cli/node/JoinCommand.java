@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
         "",
         "The node takes over its part of the data while clients use the cluster. If it is stopped meanwhile,",
         "the same command continues."})
-public final class JoinCommand extends NewNodeCommand {
+public final class JoinCommand extends NodeCommand {
   public JoinCommand(NodeStarter starter, Map<String, String> environment) {
     super(starter, environment);
   }

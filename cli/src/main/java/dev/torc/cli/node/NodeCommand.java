@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
         "",
         "A new node of a cluster with a password logs in: with REDISCLI_AUTH, or with its torc.requirepass."})
 public class NodeCommand implements Callable<Integer> {
+  static final String ANY_MEMBER = "Any node of the cluster, with its client port.";
 
   /** Beyond client.stop-delay. */
   private static final long STOP_MILLIS = 25_000;
@@ -64,46 +65,56 @@ public class NodeCommand implements Callable<Integer> {
     settings.add(key + "=" + value);
   }
 
+  /**
+   * Lets a new node become a member of a running cluster.
+   *
+   * @param member the address of {@link #ANY_MEMBER}
+   */
+  final void joinThrough(String member) {
+    set("torc.cluster.seeds", member);
+    set("torc.topology.join", "yes");
+  }
+
   @Option(names = "--name", paramLabel = "NAME", description = "The node's name (torc.name).")
   void name(String value) {
-    settings.add("torc.name=" + value);
+    set("torc.name", value);
   }
 
   @Option(names = "--port", paramLabel = "PORT", description = "The client port (torc.client.port). "
       + "Peers use this port + 10000, HTTP + 1000, cluster clients + 2000, Sentinel clients + 20000.")
   void port(String value) {
-    settings.add("torc.client.port=" + value);
+    set("torc.client.port", value);
   }
 
   @Option(names = "--bind", paramLabel = "HOST", description = "The address to listen on (torc.bind); 0.0.0.0 for all.")
   void bind(String value) {
-    settings.add("torc.bind=" + value);
+    set("torc.bind", value);
   }
 
   @Option(names = "--announce", paramLabel = "HOST", description = "The host that others use (torc.announce.host).")
   void announce(String value) {
-    settings.add("torc.announce.host=" + value);
+    set("torc.announce.host", value);
   }
 
   @Option(names = "--seeds", paramLabel = "HOST:PORT,...",
       description = "Nodes to ask first, with their client ports (torc.cluster.seeds).")
   void seeds(String value) {
-    settings.add("torc.cluster.seeds=" + value);
+    set("torc.cluster.seeds", value);
   }
 
   @Option(names = "--expect", paramLabel = "N", description = "How many nodes form the cluster (torc.cluster.expect).")
   void expect(String value) {
-    settings.add("torc.cluster.expect=" + value);
+    set("torc.cluster.expect", value);
   }
 
   @Option(names = "--data", paramLabel = "DIR", description = "The node's directory (torc.data).")
   void data(String value) {
-    settings.add("torc.data=" + value);
+    set("torc.data", value);
   }
 
   @Option(names = "--zone", paramLabel = "ZONE", description = "The node's zone, such as a rack (torc.zone).")
   void zone(String value) {
-    settings.add("torc.zone=" + value);
+    set("torc.zone", value);
   }
 
   @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Any key of torc.conf; may be repeated.")

@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
         "",
         "The other replicas give it all that the lost node held. If it is stopped meanwhile, the same command",
         "continues."})
-public final class ReplaceCommand extends NewNodeCommand {
+public final class ReplaceCommand extends NodeCommand {
   public ReplaceCommand(NodeStarter starter, Map<String, String> environment) {
     super(starter, environment);
   }
