@@ -65,16 +65,10 @@ public final class ConnectionCommands {
       case ConnectionCommand.ReadOnly readOnly -> readOnly(session, true);
       case ConnectionCommand.ReadWrite readWrite -> readOnly(session, false);
       case ConnectionCommand.Asking asking -> RespValue.OK;
-      case ConnectionCommand.Monitor monitor -> {
-        connection.messages().monitor(true);
-        yield RespValue.OK;
-      }
+      case ConnectionCommand.Monitor monitor -> ok(() -> connection.messages().monitor(true));
       case ConnectionCommand.ClientId id -> RespValue.integer(session.id);
       case ConnectionCommand.ClientSetName name when isTooLong(name.name()) -> NAME_TOO_LONG;
-      case ConnectionCommand.ClientSetName name -> {
-        session.name(name.name());
-        yield RespValue.OK;
-      }
+      case ConnectionCommand.ClientSetName name -> ok(() -> session.name(name.name()));
       case ConnectionCommand.ClientGetName name ->
         session.name().size() == 0 ? RespValue.NIL : RespValue.bulk(session.name());
       case ConnectionCommand.ClientSetInfo info when isTooLong(info.value()) -> NAME_TOO_LONG;
@@ -82,41 +76,29 @@ public final class ConnectionCommands {
       case ConnectionCommand.ClientInfo info -> new RespValue.Verbatim(connection.line() + "\n");
       case ConnectionCommand.ClientList list -> list(list);
       case ConnectionCommand.ClientKill kill -> kill(kill, connection);
-      case ConnectionCommand.ClientPause pause -> {
-        clients.pause(SystemClock.steadyWallMillis(), pause.millis(), pause.all());
-        yield RespValue.OK;
-      }
+      case ConnectionCommand.ClientPause pause ->
+        ok(() -> clients.pause(SystemClock.steadyWallMillis(), pause.millis(), pause.all()));
       case ConnectionCommand.ClientUnblock unblock -> clients.blocked().ask(all -> all.end(unblock.id(),
           unblock.withError() ? Optional.of(RespValue.error(Errors.UNBLOCKED)) : Optional.empty()))
               ? RespValue.ONE
               : RespValue.ZERO;
-      case ConnectionCommand.ClientUnpause unpause -> {
-        clients.unpause();
-        yield RespValue.OK;
-      }
-      case ConnectionCommand.ClientNoEvict noEvict -> {
-        session.noEvict(noEvict.on());
-        yield RespValue.OK;
-      }
-      case ConnectionCommand.ClientNoTouch noTouch -> {
-        session.noTouch(noTouch.on());
-        yield RespValue.OK;
-      }
+      case ConnectionCommand.ClientUnpause unpause -> ok(clients::unpause);
+      case ConnectionCommand.ClientNoEvict noEvict -> ok(() -> session.noEvict(noEvict.on()));
+      case ConnectionCommand.ClientNoTouch noTouch -> ok(() -> session.noTouch(noTouch.on()));
       case ConnectionCommand.ClientReply mode -> RespValue.OK;
-      case ConnectionCommand.OnlySnapshot only -> {
-        session.wantOnlySnapshot();
-        yield RespValue.OK;
-      }
+      case ConnectionCommand.OnlySnapshot only -> ok(session::wantOnlySnapshot);
       case ConnectionCommand.Sync sync -> throw new IllegalArgumentException("it has a thread of its own");
       case ConnectionCommand.ClientTracking on -> throw new IllegalArgumentException("it waits for the other nodes");
-      case ConnectionCommand.ClientTrackingOff off -> {
-        connection.tracker().end();
-        yield RespValue.OK;
-      }
+      case ConnectionCommand.ClientTrackingOff off -> ok(connection.tracker()::end);
       case ConnectionCommand.ClientCaching caching -> connection.tracker().caching(caching.answer());
       case ConnectionCommand.ClientGetRedir redirect -> RespValue.integer(connection.tracker().redirect());
       case ConnectionCommand.ClientTrackingInfo info -> connection.tracker().info();
     };
+  }
+
+  private static RespValue ok(Runnable change) {
+    change.run();
+    return RespValue.OK;
   }
 
   private static boolean isTooLong(Bytes name) {
