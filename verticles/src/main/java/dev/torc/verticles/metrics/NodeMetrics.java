@@ -69,9 +69,8 @@ public final class NodeMetrics {
 
   public void watch(NodeState node) {
     for (var event : Effect.Event.values()) {
-      FunctionCounter.builder("torc.coordination.events", node, state -> state.events().of(event))
-          .tag("event", EventCounts.name(event)).description("events other than plain reads and writes")
-          .register(registry);
+      counter("torc.coordination.events", "events other than plain reads and writes", () -> node.events().of(event),
+          "event", EventCounts.name(event));
     }
     watchRounds(node);
     watchBatches(node);
@@ -81,9 +80,8 @@ public final class NodeMetrics {
     counter("torc.clients.accepted", "accepted connections", () -> node.clients().accepted());
     counter("torc.clients.rejected", "connections over the limit", () -> node.clients().rejected());
     for (var reason : AclLog.Reason.values()) {
-      FunctionCounter.builder("torc.clients.denied", node, state -> state.clients().denials().count(reason))
-          .tag("reason", reason.name().toLowerCase(Locale.ROOT))
-          .description("logins, commands and keys that users were refused").register(registry);
+      counter("torc.clients.denied", "logins, commands and keys that users were refused",
+          () -> node.clients().denials().count(reason), "reason", reason.name().toLowerCase(Locale.ROOT));
     }
     gauge("torc.clients.sessions", "connections with an open session", () -> node.clients().sessions());
     gauge("torc.ring.nodes", "nodes in the ring", () -> node.view().ring().members().size());
@@ -96,11 +94,9 @@ public final class NodeMetrics {
     gauge("torc.nodes.wanted", "how many nodes the cluster should have, for its disks, its load and its replicas",
         () -> node.view().wantedNodes());
     for (var reason : Advice.Reason.values()) {
-      Gauge.builder("torc.advice", node,
-          state -> state.view().advice().stream().anyMatch(advice -> advice.reason() == reason) ? 1 : 0)
-          .tag("reason", reason.name().toLowerCase(Locale.ROOT)).strongReference(true)
-          .description("1 while an operator should change the cluster for this reason; INFO torc says how")
-          .register(registry);
+      gauge("torc.advice", "1 while an operator should change the cluster for this reason; INFO torc says how",
+          () -> node.view().advice().stream().anyMatch(advice -> advice.reason() == reason) ? 1 : 0,
+          "reason", reason.name().toLowerCase(Locale.ROOT));
     }
     gauge("torc.ready", "1 when this node serves", () -> node.view().isFormed() ? 1 : 0);
     gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted",
@@ -157,27 +153,24 @@ public final class NodeMetrics {
 
   private void watchLosses(NodeState node, String kind, Function<Tolerance, Tolerance.Losses> losses) {
     for (boolean isOrdered : List.of(false, true)) {
-      Gauge.builder("torc.can.lose", node, state -> {
-        var it = losses.apply(state.tolerance());
+      gauge("torc.can.lose", "1 if these commands survive the loss of any one zone, or data centre", () -> {
+        var it = losses.apply(node.tolerance());
         return !it.all().isEmpty() && it.all().equals(isOrdered ? it.ordered() : it.plain()) ? 1 : 0;
-      }).tags("any", kind, "commands", isOrdered ? "ordered" : "plain").strongReference(true)
-          .description("1 if these commands survive the loss of any one zone, or data centre").register(registry);
+      }, "any", kind, "commands", isOrdered ? "ordered" : "plain");
     }
   }
 
   private void watchBackground(NodeState node) {
     for (var queue : BackgroundQueue.values()) {
-      Gauge.builder("torc.background.overdue.seconds", node, queue::overdueSeconds)
-          .tag("queue", queue.name().toLowerCase(Locale.ROOT)).strongReference(true)
-          .description("for how long the oldest entry of this queue has been due").register(registry);
+      gauge("torc.background.overdue.seconds", "for how long the oldest entry of this queue has been due",
+          () -> queue.overdueSeconds(node), "queue", queue.name().toLowerCase(Locale.ROOT));
     }
   }
 
   private void watchRecovery(NodeState node) {
     for (var trouble : Fitness.Trouble.values()) {
-      Gauge.builder("torc.unfit", node, state -> state.view().fitness(state.view().self()).has(trouble) ? 1 : 0)
-          .tag("reason", trouble.word()).strongReference(true).description("1 while this node is unfit for this reason")
-          .register(registry);
+      gauge("torc.unfit", "1 while this node is unfit for this reason",
+          () -> node.view().fitness(node.view().self()).has(trouble) ? 1 : 0, "reason", trouble.word());
     }
     gauge("torc.catchup.slots.pending", "slots of this node that do not count in read quorums yet",
         () -> node.upkeep().catchUp().pending());
@@ -243,13 +236,14 @@ public final class NodeMetrics {
     counter(name, description, () -> figure.applyAsDouble(node.engine().figures()));
   }
 
-  private void gauge(String name, String description, DoubleSupplier value) {
-    Gauge.builder(name, value::getAsDouble).description(description).strongReference(true).register(registry);
+  private void gauge(String name, String description, DoubleSupplier value, String... tags) {
+    Gauge.builder(name, value::getAsDouble).tags(tags).description(description).strongReference(true).register(registry);
   }
 
-  private void counter(String name, String description, DoubleSupplier value) {
+  private void counter(String name, String description, DoubleSupplier value, String... tags) {
     // A counter holds its object only weakly, and its function strongly.
-    FunctionCounter.builder(name, registry, unused -> value.getAsDouble()).description(description).register(registry);
+    FunctionCounter.builder(name, registry, unused -> value.getAsDouble()).tags(tags).description(description)
+        .register(registry);
   }
 
   private MultiGauge rows(String name, String description) {
