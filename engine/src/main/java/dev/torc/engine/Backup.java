@@ -3,12 +3,15 @@ package dev.torc.engine;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.SyncedFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32;
+import java.util.zip.CheckedInputStream;
 
 /**
  * A complete copy of one node's database, and the policies that applied. Nothing in its directory has the name that a
@@ -42,13 +45,12 @@ public record Backup(Path directory, NodeId node, long takenMillis, String name,
     var list = new StringBuilder((FORMAT + " " + node + " " + takenMillis + " " + name + " " + id).strip() + "\n");
     try (var files = Files.walk(directory)) {
       for (var file : files.filter(Files::isRegularFile).sorted().toList()) {
-        list.append(Files.size(file)).append(' ').append(hasOwnChecksums(file) ? UNCHECKED : checksum(file)).append(' ')
+        var checksum = hasOwnChecksums(file) ? UNCHECKED : checksum(Files.newInputStream(file));
+        list.append(Files.size(file)).append(' ').append(checksum).append(' ')
             .append(directory.relativize(file)).append('\n');
       }
     }
-    var lines = list.toString().getBytes(StandardCharsets.UTF_8);
-    var end = END + " " + checksum(new CRC32(), lines, lines.length) + "\n";
-    SyncedFile.write(directory.resolve(LIST), (list + end).getBytes(StandardCharsets.UTF_8));
+    SyncedFile.write(directory.resolve(LIST), (list + lastLine(list.toString())).getBytes(StandardCharsets.UTF_8));
   }
 
   public static boolean isIn(Path directory) {
@@ -64,8 +66,7 @@ public record Backup(Path directory, NodeId node, long takenMillis, String name,
       }
       var text = Files.readString(list);
       int end = text.lastIndexOf(END + " ");
-      var lines = text.substring(0, Math.max(end, 0)).getBytes(StandardCharsets.UTF_8);
-      if (end < 0 || !text.substring(end).equals(END + " " + checksum(new CRC32(), lines, lines.length) + "\n")) {
+      if (end < 0 || !text.substring(end).equals(lastLine(text.substring(0, end)))) {
         throw new EngineException(list + " is damaged");
       }
       return parse(directory, text.substring(0, end).lines().toArray(String[]::new));
@@ -95,7 +96,7 @@ public record Backup(Path directory, NodeId node, long takenMillis, String name,
       throw new EngineException(file + " has " + Files.size(file) + " bytes instead of " + size
           + ", so this copy is not complete");
     }
-    if (!checksum.equals(UNCHECKED) && !checksum.equals(checksum(file))) {
+    if (!checksum.equals(UNCHECKED) && !checksum.equals(checksum(Files.newInputStream(file)))) {
       throw new EngineException(file + " is damaged: its checksum is wrong");
     }
   }
@@ -105,21 +106,15 @@ public record Backup(Path directory, NodeId node, long takenMillis, String name,
     return name.endsWith(".sst") || name.endsWith(".blob");
   }
 
-  private static String checksum(Path file) throws IOException {
-    var crc = new CRC32();
-    var piece = new byte[64 << 10];
-    try (InputStream in = Files.newInputStream(file)) {
-      var checksum = checksum(crc, piece, 0);
-      for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
-        checksum = checksum(crc, piece, read);
-      }
-      return checksum;
-    }
+  private static String lastLine(String linesAbove) throws IOException {
+    return END + " " + checksum(new ByteArrayInputStream(linesAbove.getBytes(StandardCharsets.UTF_8))) + "\n";
   }
 
-  private static String checksum(CRC32 crc, byte[] more, int length) {
-    crc.update(more, 0, length);
-    return String.format("%08x", crc.getValue());
+  private static String checksum(InputStream content) throws IOException {
+    try (var in = new CheckedInputStream(content, new CRC32())) {
+      in.transferTo(OutputStream.nullOutputStream());
+      return String.format("%08x", in.getChecksum().getValue());
+    }
   }
 
   Path database() {

@@ -56,12 +56,7 @@ public final class NativeLibrary {
     try {
       NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
     } finally {
-      try (var files = Files.newDirectoryStream(directory)) {
-        for (var file : files) {
-          Files.delete(file);
-        }
-      }
-      Files.delete(directory);
+      DirectoryTree.delete(directory);
     }
   }
 }

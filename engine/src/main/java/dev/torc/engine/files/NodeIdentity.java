@@ -32,7 +32,7 @@ public record NodeIdentity(NodeId id, long generation) {
       LeftFiles.goOn(directory);
       Files.createDirectories(directory);
       var fresh = new NodeIdentity(new NodeId(random.nextLong()), 0);
-      SyncedFile.write(file, fresh.line().getBytes(StandardCharsets.US_ASCII));
+      fresh.store(directory);
       return fresh;
     } catch (IOException cause) {
       throw new EngineException("the node's identity in " + file + " cannot be read or written: " + cause, cause);
@@ -79,8 +79,7 @@ public record NodeIdentity(NodeId id, long generation) {
       LeftFiles.goOn(directory);
       ForgottenMark.write(directory, "the node came back without its data");
       new MetadataBackup(directory).write(name, members);
-      SyncedFile.write(directory.resolve(FILE),
-          new NodeIdentity(id, generation).line().getBytes(StandardCharsets.US_ASCII));
+      new NodeIdentity(id, generation).store(directory);
     } catch (IOException cause) {
       throw new EngineException("the node's identity in " + directory + " cannot be written: " + cause, cause);
     }
@@ -124,7 +123,7 @@ public record NodeIdentity(NodeId id, long generation) {
   /** It is on disk when this returns. */
   public void write(Path directory) {
     try {
-      SyncedFile.write(directory.resolve(FILE), line().getBytes(StandardCharsets.US_ASCII));
+      store(directory);
     } catch (IOException cause) {
       throw new EngineException("the node's generation cannot be written: " + cause, cause);
     }
@@ -135,13 +134,12 @@ public record NodeIdentity(NodeId id, long generation) {
    * returns.
    */
   public static void outlive(Path directory, long generation) throws IOException {
-    SyncedFile.write(directory.resolve(FILE),
-        new NodeIdentity(inDirectory(directory).id, generation).line().getBytes(StandardCharsets.US_ASCII));
+    new NodeIdentity(inDirectory(directory).id, generation).store(directory);
   }
 
-  private String line() {
+  private void store(Path directory) throws IOException {
     var body = FORMAT + " " + id + " " + generation;
-    return body + " " + checksum(body) + "\n";
+    SyncedFile.write(directory.resolve(FILE), (body + " " + checksum(body) + "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   private static NodeIdentity parse(String text, Path file) {
