@@ -237,7 +237,8 @@ public final class NodeMetrics {
   }
 
   private void gauge(String name, String description, DoubleSupplier value, String... tags) {
-    Gauge.builder(name, value::getAsDouble).tags(tags).description(description).strongReference(true).register(registry);
+    Gauge.builder(name, value::getAsDouble).tags(tags).description(description).strongReference(true)
+        .register(registry);
   }
 
   private void counter(String name, String description, DoubleSupplier value, String... tags) {
