@@ -21,15 +21,12 @@ import java.util.random.RandomGenerator;
  */
 public record EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken,
     Function<Function<String, Optional<byte[]>>, ReplicaCounts> replicaCounts, LongSupplier nanos) {
-  /** For a host without a finer clock than {@code time}. No read counts as slow there. */
-  public EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken,
-      Function<Function<String, Optional<byte[]>>, ReplicaCounts> replicaCounts) {
-    this(time, actorIds, boot, onBroken, replicaCounts, () -> 0);
-  }
-
-  /** For a node whose keys all have the same N. */
+  /**
+   * For a node whose keys all have the same N, on a host without a finer clock than {@code time}. No read counts as
+   * slow there.
+   */
   public EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken) {
-    this(time, actorIds, boot, onBroken, saved -> ReplicaCounts.UNIFORM);
+    this(time, actorIds, boot, onBroken, saved -> ReplicaCounts.UNIFORM, () -> 0);
   }
 
   public static EngineHost ofThisMachine(Supplier<Moment> time, RandomGenerator actorIds,
