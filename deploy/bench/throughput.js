@@ -170,12 +170,12 @@ async function workloads(options) {
   findClients();
   const servers = await startAll(options,
     { redis: () => ['--appendfsync', 'always'], kvrocks: ['--rocksdb.write_options.sync', 'yes'] });
-  const run = (server, test) => withCpu(server, figures => figures['ops/s'] * options.seconds,
-    () => workload(server, test, options.seconds, server.name === 'redis3' ? { WAITAOF: 1 } : {}));
+  const run = (server, test, clients) => withCpu(server, figures => figures['ops/s'] * options.seconds,
+    () => workload(server, test, options.seconds, { CLIENTS: clients, ...server.name === 'redis3' && { WAITAOF: 1 } }));
   const table = await inRounds(new Table(), options, async (results, isWarmUp) => {
-    for (const [test, server] of combinations(options.tests, servers)) {
+    for (const [clients, test, server] of combinations(options.connections, options.tests, servers)) {
       if (!isWarmUp || /^(torc|former)/.test(server.name)) {
-        results.add({ test, server: server.name }, await run(server, test));
+        results.add({ clients, test, server: server.name }, await run(server, test, clients));
       }
     }
   });
@@ -348,7 +348,7 @@ module.exports = {
     servers: [...SERVERS, 'redis3'],
     options: {
       servers: ['redis', 'kvrocks', 'torc1', 'torc3', 'torc5'], tests: WORKLOADS, rounds: 3, 'warm-ups': 3, seconds: 4,
-      ...others,
+      connections: [24], ...others,
     },
   },
   'hot-keys': {
