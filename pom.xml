@@ -33,7 +33,7 @@
 
   <properties>
     <!-- The version of Torc. After a change, run deploy/copy-version. -->
-    <revision>0.5.0</revision>
+    <revision>0.6.0</revision>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>21</maven.compiler.release>

@@ -8,7 +8,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>21</maven.compiler.release>
     <quarkus.version>3.33.2</quarkus.version>
-    <torc.version>0.5.0</torc.version>
+    <torc.version>0.6.0</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>

@@ -12,7 +12,7 @@
   <version>1.0</version>
   <properties>
     <java.version>21</java.version>
-    <torc.version>0.5.0</torc.version>
+    <torc.version>0.6.0</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>
