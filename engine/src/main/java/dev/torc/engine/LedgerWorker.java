@@ -10,6 +10,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.SyncTimes;
@@ -37,8 +38,9 @@ import org.slf4j.LoggerFactory;
  * does both itself, because waking a thread would cost more.
  *
  * <p>
- * The outcome of a small batch does not wake it. That is merged with the next vote, or after a short time. A shard
- * whose step would meet the lock has it merged first.
+ * The outcome of a small batch does not wake it. That is merged when the next vote has woken it, or after a short time.
+ * A lone vote on other keys goes first, so that its client does not wait for the merge. A shard or a round whose step
+ * would meet the lock has the outcome merged at once.
  *
  * <p>
  * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch. An event loop
@@ -82,6 +84,7 @@ public final class LedgerWorker implements LedgerState {
   private final ExecutorService substitute = new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS,
       new ArrayBlockingQueue<>(1), work -> new Thread(work, "torc-ledger-2"), new ThreadPoolExecutor.DiscardPolicy());
   private final ConcurrentLinkedQueue<Ledger.Asked<Asker>> queue = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<Ledger.Asked<Asker>> delayed = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
 
@@ -98,7 +101,6 @@ public final class LedgerWorker implements LedgerState {
 
   /** Whether the thread is parked, and returns within the delay of an outcome. */
   private volatile boolean returnsSoon;
-  private volatile boolean hasDelayedOutcome;
 
   /** Whether the last run of the ledger's own thread has left answers to a sync. */
   private boolean owesSync;
@@ -142,7 +144,7 @@ public final class LedgerWorker implements LedgerState {
 
   /** Whether an outcome may wait for the next step. Figures of the store then lack its writes. */
   public boolean hasDelayedOutcome() {
-    return hasDelayedOutcome;
+    return !delayed.isEmpty();
   }
 
   @Override
@@ -168,12 +170,10 @@ public final class LedgerWorker implements LedgerState {
       return false;
     }
     queuedBytes.addAndGet(bytes);
-    queue.add(new Ledger.Asked<>(new Asker(receiver, ticket, bytes), step));
-    if (bytes > 0 || ticket != Effect.Store.UNANSWERED || !(step instanceof BatchStep.End) || !mayDelayOutcomes) {
-      return true;
-    }
-    hasDelayedOutcome = true;
-    return !returnsSoon;
+    boolean waits = bytes == 0 && ticket == Effect.Store.UNANSWERED && step instanceof BatchStep.End
+        && mayDelayOutcomes;
+    (waits ? delayed : queue).add(new Ledger.Asked<>(new Asker(receiver, ticket, bytes), step));
+    return !waits || !returnsSoon;
   }
 
   /** The locks count only while they are those of the database's present opening. */
@@ -217,10 +217,27 @@ public final class LedgerWorker implements LedgerState {
    * the outcomes among them.
    */
   public void performWaiting() {
+    performWaiting(false);
+  }
+
+  /** As {@link #performWaiting()}, but delayed outcomes may stay. {@link #beforeLook} must precede each read. */
+  public void beforeRound() {
+    performWaiting(true);
+  }
+
+  /** Has a delayed outcome merged if it may concern the key. */
+  public void beforeLook(StoreStep.Look look) {
+    if (locks.isLocked(look.key())) {
+      performWaiting();
+    }
+  }
+
+  private void performWaiting(boolean mayDelay) {
     inUse.lock();
     try {
-      for (boolean hasMore = !queue.isEmpty() || tasks.hasDone(); hasMore && !stopping;) {
-        hasMore = performRun();
+      boolean hasMore = !queue.isEmpty() || tasks.hasDone() || (!mayDelay && hasDelayedOutcome());
+      while (hasMore && !stopping) {
+        hasMore = performRun(mayDelay);
       }
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
@@ -267,7 +284,7 @@ public final class LedgerWorker implements LedgerState {
       turn();
     }
     parked.set(true);
-    if (isSilent() || !(hasWork() || isOver())) {
+    if (isSilent() || !(hasWork() || hasDelayedOutcome() || isOver())) {
       park();
     }
     parked.set(false);
@@ -282,7 +299,8 @@ public final class LedgerWorker implements LedgerState {
 
   /** After a fault, a task may never finish. */
   private boolean isOver() {
-    return stopping && queue.isEmpty() && (!hasTasks || isBroken || shards.stream().anyMatch(StorageShard::isBroken));
+    return stopping && queue.isEmpty() && !hasDelayedOutcome()
+        && (!hasTasks || isBroken || shards.stream().anyMatch(StorageShard::isBroken));
   }
 
   private boolean hasWork() {
@@ -292,7 +310,7 @@ public final class LedgerWorker implements LedgerState {
   private void turn() {
     inUse.lock();
     try {
-      performRun();
+      performRun(true);
     } finally {
       inUse.unlock();
     }
@@ -309,7 +327,7 @@ public final class LedgerWorker implements LedgerState {
     late.add(store.opening(), isOnDisk -> {
       unsyncedMillis.poll();
       deliver(owed, isOnDisk ? Optional.empty() : Optional.of(UNSYNCED));
-      if (hasWork()) {
+      if (hasWork() || hasDelayedOutcome()) {
         unpark();
       }
     });
@@ -320,9 +338,8 @@ public final class LedgerWorker implements LedgerState {
     }
   }
 
-  /** Returns whether it may have left steps that were waiting. */
-  private boolean performRun() {
-    hasDelayedOutcome = false;
+  /** Returns whether it may have left steps in the queue. */
+  private boolean performRun(boolean mayDelay) {
     var steps = new ArrayList<Ledger.Asked<Asker>>();
     long bytes = 0;
     for (var asked = queue.poll(); asked != null; asked = bytes < MOST_RUN_BYTES ? queue.poll() : null) {
@@ -330,6 +347,11 @@ public final class LedgerWorker implements LedgerState {
       bytes += asked.by().bytes;
     }
     queuedBytes.addAndGet(-bytes);
+    if (!(mayDelay && steps.size() == 1 && locks.mayPassOutcomes(steps.getFirst().step()))) {
+      for (var outcome = delayed.poll(); outcome != null; outcome = delayed.poll()) {
+        steps.add(outcome);
+      }
+    }
     if (!store.isLoaded() && !load()) {
       deliver(steps.stream().map(asked -> new Ledger.Answered<>(asked.by(), UNREAD, false)).toList(), Optional.empty());
       return bytes >= MOST_RUN_BYTES;

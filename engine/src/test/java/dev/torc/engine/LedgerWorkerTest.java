@@ -152,6 +152,41 @@ class LedgerWorkerTest {
   }
 
   @Test
+  void aVoteOnOtherKeysDoesNotWaitForADelayedOutcome() {
+    unsynced(creating(1, KEY));
+    tell(end(1, Verdict.COMMITTED));
+    add(creating(2, OTHER));
+    ledger.beforeRound();
+    assertThat(locks.isLocked(OTHER)).isTrue();
+    assertThat(record(KEY).isEmpty()).isTrue();
+    ledger.start();
+    syncs.complete(true);
+    ask(ledger, new BatchStep.Await(List.of(1L), 60_000));
+    assertThat(record(KEY).isEmpty()).isFalse();
+  }
+
+  @Test
+  void aVoteOnItsKeyFollowsADelayedOutcome() {
+    unsynced(creating(1, KEY));
+    tell(end(1, Verdict.ABORTED));
+    var vote = add(creating(2, KEY));
+    syncs.complete(true);
+    ledger.start();
+    assertThat(vote.join()).isEqualTo(YES);
+  }
+
+  @Test
+  void aRoundMergesADelayedOutcomeOnlyBeforeItReadsItsKey() {
+    unsynced(creating(1, KEY));
+    tell(end(1, Verdict.COMMITTED));
+    ledger.beforeRound();
+    ledger.beforeLook(new StoreStep.Look(OTHER, Selected.NONE));
+    assertThat(record(KEY).isEmpty()).isTrue();
+    ledger.beforeLook(new StoreStep.Look(KEY, Selected.NONE));
+    assertThat(record(KEY).isEmpty()).isFalse();
+  }
+
+  @Test
   void theLocksOfTheLastProcessAreThereAfterTheStart() throws InterruptedException {
     ledger.start();
     assertThat(ledger.hasEntries()).isFalse();

@@ -72,16 +72,20 @@ final class ExecutorThread implements AutoCloseable {
 
   private Optional<String> run(Round<?> round) {
     try {
-      engine.ledger().performWaiting();
-      round.run(interpreter, look -> round.isRemote(look.key())
-          ? askReplicas(look, round.lane().mostMillis())
-          : engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
+      engine.ledger().beforeRound();
+      round.run(interpreter,
+          look -> round.isRemote(look.key()) ? askReplicas(look, round.lane().mostMillis()) : readOwn(look),
           key -> engine.shardOf(key.slot()).isCold(key), endOf(round.lane()));
       return Optional.empty();
     } catch (RuntimeException | StackOverflowError fault) {
       LOG.error("a round of ordered commands ended with an exception, and wrote nothing", fault);
       return Optional.of(fault.toString());
     }
+  }
+
+  private StoreAnswer readOwn(StoreStep.Look look) {
+    engine.ledger().beforeLook(look);
+    return engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst();
   }
 
   /** A short round counts CPU time. Otherwise a busy node would run one request for each batch, however many wait. */

@@ -4,6 +4,7 @@ import dev.torc.cluster.batch.HashedKeys;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -176,7 +177,13 @@ public final class KeyLocks {
     return false;
   }
 
-  boolean isLocked(Key key) {
+  /** Whether the answer to the step is the same before and after the outcome of any other batch. */
+  public boolean mayPassOutcomes(BatchStep step) {
+    return step instanceof BatchStep.Accept
+        || (step instanceof BatchStep.Prepare it && !isAnyLockedBy(any -> true, it.batch().keys()));
+  }
+
+  public boolean isLocked(Key key) {
     return !batches(key).isEmpty();
   }
 
