@@ -8,6 +8,7 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,10 +25,17 @@ public record DatabaseSizes(SortedMap<Integer, Long> keys) {
   /** The slots that a node counts: those whose first serving replica it is, in whichever data centre. */
   public static List<SlotRange> countedBy(NodeId node, Ring ring, List<NodeId> serving) {
     var servers = new TreeSet<>(serving);
-    return ring.ranges().stream().filter(range -> {
-      var owners = ring.preferenceList(range.from()).owned().nodes();
-      return owners.stream().filter(servers::contains).findFirst().orElse(owners.getFirst()).equals(node);
-    }).toList();
+    return ring.ranges().stream()
+        .filter(range -> firstOf(ring.preferenceList(range.from()).owned().nodes(), servers).equals(node)).toList();
+  }
+
+  private static NodeId firstOf(List<NodeId> owners, Set<NodeId> servers) {
+    for (var owner : owners) {
+      if (servers.contains(owner)) {
+        return owner;
+      }
+    }
+    return owners.getFirst();
   }
 
   /** The sizes in the whole cluster, if these are the node's own. */

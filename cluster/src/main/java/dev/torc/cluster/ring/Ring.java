@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -41,6 +42,7 @@ public final class Ring {
   private final long epoch;
   private final PreferenceList[] lists = new PreferenceList[Slot.COUNT];
   private final List<PreferenceList> distinctLists;
+  private final List<SlotRange> ranges;
   private final TreeMap<NodeId, Integer> slotsAsFirst = new TreeMap<>();
   private final TreeMap<NodeId, List<SlotRange>> rangesOfFirst = new TreeMap<>();
 
@@ -59,20 +61,23 @@ public final class Ring {
     this.topology = topology;
     this.epoch = topology.map(Topology::slotEpoch).orElse(Topology.FIRST_EPOCH);
     var shared = new LinkedHashMap<PreferenceList, PreferenceList>();
+    var runs = new ArrayList<SlotRange>();
     for (int slot = 0, end; slot < Slot.COUNT; slot = end) {
       end = endOfRun(slot);
       var list = topology.isPresent() ? owners(slot, 0) : new PreferenceList(walk.from(walk.start(slot), held));
       Arrays.fill(lists, slot, end, shared.computeIfAbsent(list, same -> same));
       if (list.size() > 0) {
         slotsAsFirst.merge(list.firstReplica(), end - slot, Integer::sum);
+        runs.add(new SlotRange(slot, end - 1));
       }
     }
+    this.ranges = joined(runs, this::preferenceList);
     this.distinctLists = List.copyOf(shared.keySet());
     this.mostReplicas = distinctLists.stream().mapToInt(PreferenceList::owners).reduce(replicas, Math::max);
     for (var range : firstReplicaRanges()) {
       rangesOfFirst.computeIfAbsent(firstReplica(range.from()), firstReplica -> new ArrayList<>()).add(range);
     }
-    rangesOfFirst.replaceAll((firstReplica, ranges) -> List.copyOf(ranges));
+    rangesOfFirst.replaceAll((firstReplica, own) -> List.copyOf(own));
   }
 
   /** The first slot behind this one that may have other nodes, for any N. Use it if single slots would be too many. */
@@ -318,32 +323,27 @@ public final class Ring {
 
   /** All slots in as few ranges as possible, each with one first replica, ascending. Empty on an empty ring. */
   public List<SlotRange> firstReplicaRanges() {
-    return ranges(true);
+    return joined(ranges, this::firstReplica);
   }
 
   /** All slots in as few ranges as possible, each with one preference list, ascending. Empty on an empty ring. */
   public List<SlotRange> ranges() {
-    return ranges(false);
+    return ranges;
   }
 
   /** The slots that the node holds, or will hold after their move, ascending. */
   public List<SlotRange> ranges(NodeId node) {
-    return ranges().stream().filter(range -> lists[range.from()].contains(node)).toList();
+    return ranges.stream().filter(range -> lists[range.from()].contains(node)).toList();
   }
 
-  private List<SlotRange> ranges(boolean byFirst) {
-    if (isEmpty()) {
-      return List.of();
+  /** Joins the neighbours whose slots have the same property. */
+  private static List<SlotRange> joined(List<SlotRange> parts, IntFunction<?> property) {
+    var joined = new ArrayList<SlotRange>();
+    for (var part : parts) {
+      boolean joins = !joined.isEmpty() && property.apply(part.from()).equals(property.apply(joined.getLast().to()));
+      joined.add(joins ? new SlotRange(joined.removeLast().from(), part.to()) : part);
     }
-    var ranges = new ArrayList<SlotRange>();
-    for (int from = 0, slot = 1; slot <= Slot.COUNT; slot++) {
-      if (slot == Slot.COUNT
-          || lists[slot] != lists[from] && !(byFirst && firstReplica(slot).equals(firstReplica(from)))) {
-        ranges.add(new SlotRange(from, slot - 1));
-        from = slot;
-      }
-    }
-    return List.copyOf(ranges);
+    return List.copyOf(joined);
   }
 
   /**

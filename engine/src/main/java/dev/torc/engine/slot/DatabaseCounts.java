@@ -95,21 +95,16 @@ public final class DatabaseCounts {
     }
   }
 
-  /** The sum of these slots in a database that is not 0. */
-  Part sum(int database, List<SlotRange> ranges) {
+  /** The keys of these slots in a database that is not 0. */
+  long keys(int database, List<SlotRange> ranges) {
     var counts = databases.get(database);
-    return counts == null
-        ? Part.NONE
-        : new Part(counts.keys.sum(ranges), new Expiries(counts.expiring.sum(ranges), counts.seconds.sum(ranges)));
+    return counts == null ? 0 : counts.keys.sum(ranges);
   }
 
-  /** The sum of these slots in all databases but 0. */
-  Part others(List<SlotRange> ranges) {
-    var sum = Part.NONE;
-    for (int database = 1; database <= Key.LAST_DATABASE; database++) {
-      sum = databases.get(database) == null ? sum : sum.plus(sum(database, ranges));
-    }
-    return sum;
+  /** Those of the {@link #keys} that expire. */
+  Expiries expiries(int database, List<SlotRange> ranges) {
+    var counts = databases.get(database);
+    return counts == null ? Expiries.NONE : new Expiries(counts.expiring.sum(ranges), counts.seconds.sum(ranges));
   }
 
   private Counts counts(int database) {

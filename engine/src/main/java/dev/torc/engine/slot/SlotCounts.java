@@ -75,8 +75,9 @@ public final class SlotCounts {
   public long sum(List<SlotRange> ranges) {
     long sum = 0;
     for (var range : ranges) {
-      for (int slot = range.from(); slot <= range.to(); slot++) {
-        long count = counts.getOpaque(slot);
+      for (int slot = range.from(), end = range.to() + 1; slot < end; slot++) {
+        // Plain reads let the compiler unroll this loop, which each INFO runs several times.
+        long count = counts.getPlain(slot);
         if (count == UNCOUNTED) {
           return UNCOUNTED;
         }

@@ -38,33 +38,36 @@ public final class SlotKnowledge {
 
   /** The databases of clients that have keys in these slots. */
   public List<Integer> usedDatabases(List<SlotRange> ranges) {
-    return IntStream.range(0, Key.DATABASES)
-        .filter(it -> (it == 0 ? keys(0, ranges) : databases.sum(it, ranges).keys()) > 0).boxed().toList();
+    return IntStream.range(0, Key.DATABASES).filter(it -> (it == 0 ? keys(0, ranges) : databases.keys(it, ranges)) > 0)
+        .boxed().toList();
   }
 
   /** As {@link #keys}, in all databases that clients see. Elements and scripts are records of other databases. */
   public long keysOfClients(List<SlotRange> ranges) {
-    long sum = keys(0, ranges);
-    for (int database = 1; database < Key.DATABASES && sum != SlotCounts.UNCOUNTED; database++) {
-      sum += databases.sum(database, ranges).keys();
-    }
-    return sum;
+    return keysBelow(Key.DATABASES, ranges);
   }
 
   /** The keys of a database in these slots; {@link SlotCounts#UNCOUNTED} if one of them is not counted yet. */
   public long keys(int database, List<SlotRange> ranges) {
-    long all = counts.sum(ranges);
-    if (database != 0) {
-      return all == SlotCounts.UNCOUNTED ? all : databases.sum(database, ranges).keys();
+    if (database == 0) {
+      return keysBelow(1, ranges);
     }
-    return all == SlotCounts.UNCOUNTED ? all : Math.max(0, all - databases.others(ranges).keys());
+    return counts.sum(ranges) == SlotCounts.UNCOUNTED ? SlotCounts.UNCOUNTED : databases.keys(database, ranges);
+  }
+
+  /** The keys in all databases with a lower number. */
+  private long keysBelow(int database, List<SlotRange> ranges) {
+    long all = counts.sum(ranges);
+    long others = IntStream.rangeClosed(database, Key.LAST_DATABASE).mapToLong(it -> databases.keys(it, ranges)).sum();
+    return all == SlotCounts.UNCOUNTED ? all : Math.max(0, all - others);
   }
 
   /** How many of the {@link #keys} expire, and when. None if one of the slots is not counted yet. */
   public Expiries expiries(int database, List<SlotRange> ranges) {
     return database == 0
-        ? expiries.sum(ranges).minus(databases.others(ranges).expiries())
-        : databases.sum(database, ranges).expiries();
+        ? expiries.sum(ranges).minus(IntStream.rangeClosed(1, Key.LAST_DATABASE)
+            .mapToObj(it -> databases.expiries(it, ranges)).reduce(Expiries.NONE, Expiries::plus))
+        : databases.expiries(database, ranges);
   }
 
   public HashForest forest() {

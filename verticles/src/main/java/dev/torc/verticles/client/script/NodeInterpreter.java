@@ -58,7 +58,6 @@ public final class NodeInterpreter implements Interpreter {
   private final Scripts scripts;
   private final Functions functions;
   private final ScriptThreads threads;
-  private final InfoReport info;
   private final ProgramRunner asideRunner;
   private final ProgramRunner runner;
   private final int mostAside;
@@ -78,7 +77,6 @@ public final class NodeInterpreter implements Interpreter {
     int mostRunning = heap.scriptThreads();
     this.running = new Semaphore(mostRunning);
     this.threads = new ScriptThreads(mostRunning);
-    this.info = new InfoReport(node);
     this.mostAside = Math.min(MOST_ASIDE, mostRunning);
     this.runningAside = new Semaphore(mostAside, true);
     this.asideRunner = runner(heap.longScriptBytes());
@@ -257,7 +255,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public RespValue info(List<String> sections) {
-      return info.reply(sections, node.config().client().isStandalone());
+      return new InfoReport(node).reply(sections, node.config().client().isStandalone());
     }
 
     @Override

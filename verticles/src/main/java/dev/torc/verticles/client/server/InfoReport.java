@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.engine.EngineFigures;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.resp.QuotedWord;
@@ -27,16 +28,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * INFO: the figures of this node. Sections and names are those of Redis where clients read them. Torc adds its own
  * section.
+ *
+ * <p>
+ * Many clients send INFO on each new connection, and their event loop waits for it. So a report serves one command, and
+ * reads each costly figure at most once.
  */
 public final class InfoReport {
-  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
   /** A client gets these sections only if it asks for them or for all. */
   private static final List<String> ON_REQUEST = List.of("commandstats", "latencystats", "hotkeys");
   /** Figures of work that a node never does. Dashboards for Redis read them. */
@@ -52,6 +55,9 @@ public final class InfoReport {
 
   private final NodeState node;
   private final Map<String, Consumer<StringBuilder>> sections = new LinkedHashMap<>();
+  // Each is null before its first use.
+  private EngineFigures engineFigures;
+  private Map<Integer, Long> keysOfCluster;
 
   public InfoReport(NodeState node) {
     this.node = node;
@@ -123,7 +129,21 @@ public final class InfoReport {
 
   /** A value may quote a path or an error. It cannot begin another line. */
   static void line(StringBuilder text, String name, Object value) {
-    text.append(name).append(':').append(CONTROL.matcher(String.valueOf(value)).replaceAll("?")).append("\r\n");
+    text.append(name).append(':');
+    var shown = String.valueOf(value);
+    for (int i = 0; i < shown.length(); i++) {
+      char next = shown.charAt(i);
+      int type = Character.getType(next);
+      boolean isControl = type == Character.CONTROL || type == Character.LINE_SEPARATOR
+          || type == Character.PARAGRAPH_SEPARATOR;
+      text.append(isControl ? '?' : next);
+    }
+    text.append("\r\n");
+  }
+
+  private EngineFigures engineFigures() {
+    engineFigures = engineFigures == null ? node.engine().figures() : engineFigures;
+    return engineFigures;
   }
 
   private long uptimeSeconds() {
@@ -159,7 +179,7 @@ public final class InfoReport {
   }
 
   private void memory(StringBuilder text) {
-    var use = MemoryUse.of(node);
+    var use = MemoryUse.of(node, engineFigures());
     bytes(text, "used_memory", use.usedBytes());
     line(text, "used_memory_heap", use.heapBytes());
     bytes(text, "used_memory_rss", use.residentBytes());
@@ -235,7 +255,7 @@ public final class InfoReport {
     counters.put("acl_access_denied_cmd", denials.count(AclLog.Reason.COMMAND));
     counters.put("acl_access_denied_key", denials.count(AclLog.Reason.KEY));
     counters.put("acl_access_denied_channel", denials.count(AclLog.Reason.CHANNEL));
-    counters.put("expired_keys", node.engine().figures().expiredValues());
+    counters.put("expired_keys", engineFigures().expiredValues());
     counters.put("evicted_keys", 0L);
     counters.put("keyspace_hits", meters.hits());
     counters.put("keyspace_misses", meters.misses());
@@ -289,7 +309,6 @@ public final class InfoReport {
   }
 
   private void cluster(StringBuilder text) {
-
     line(text, "torc_divergent_keys", node.rounds().divergent());
     line(text, "torc_antientropy_repaired", node.rounds().repaired());
     line(text, "torc_antientropy_oldest_round_seconds", node.rounds().oldestSeconds());
@@ -315,9 +334,12 @@ public final class InfoReport {
   }
 
   private Map<Integer, Long> keysOfCluster() {
-    var view = node.view();
-    var peers = view.members().stream().filter(it -> view.isAlive(it.id()) && !it.id().equals(view.self().id()));
-    return node.databaseSizes().plus(peers.toList()).keys();
+    if (keysOfCluster == null) {
+      var view = node.view();
+      var peers = view.members().stream().filter(it -> view.isAlive(it.id()) && !it.id().equals(view.self().id()));
+      keysOfCluster = node.databaseSizes().plus(peers.toList()).keys();
+    }
+    return keysOfCluster;
   }
 
   /** Counts of events beside plain reads and writes, such as reads that found siblings. */
@@ -421,7 +443,7 @@ public final class InfoReport {
   }
 
   private String salvage() {
-    var figures = node.engine().figures();
+    var figures = engineFigures();
     return figures.slotsToSalvage() == 0
         ? "no"
         : figures.slotsToSalvage() + " slots to look for in the damaged database, " + figures.salvagedRecords()
@@ -432,7 +454,7 @@ public final class InfoReport {
     boolean alive = view.isAlive(member.id());
     boolean self = member.id().equals(view.self().id());
     long keys = self ? node.engine().liveKeys().orElse(0) : member.load().keys();
-    long disk = self ? node.engine().figures().diskBytes() : member.load().diskBytes();
+    long disk = self ? engineFigures().diskBytes() : member.load().diskBytes();
     long uptime = (SystemClock.wallMillis() - member.load().startedAtMillis()) / 1000;
     String state = state(member, view);
     return "name=" + member.name() + ",id=" + member.id() + ",address=" + member.host() + ":" + member.clientPort()

@@ -17,16 +17,12 @@ import java.util.Locale;
 public record MemoryUse(long heapBytes, long memtableBytes, long blockCacheBytes, long peakBytes, long clientBytes) {
   private static final String UNITS = "KMGTP";
 
-  static MemoryUse of(NodeState node) {
-    return of(node, node.engine().figures());
-  }
-
   /** Raises the peak to the present use. */
   public static void notePeak(NodeState node, EngineFigures figures) {
     of(node, figures);
   }
 
-  private static MemoryUse of(NodeState node, EngineFigures figures) {
+  static MemoryUse of(NodeState node, EngineFigures figures) {
     var runtime = Runtime.getRuntime();
     long heap = runtime.totalMemory() - runtime.freeMemory();
     return new MemoryUse(heap, figures.memtableBytes(), figures.blockCacheBytes(),

@@ -39,7 +39,6 @@ public final class ServerCommands {
   private final NodeState node;
   private final Runnable stop;
   private final TimeReports times;
-  private final InfoReport info;
   private final RuntimeSettings settings;
   private final ClusterReplies cluster;
   private final AclCommands users;
@@ -53,7 +52,6 @@ public final class ServerCommands {
     this.times = new TimeReports(node);
     this.policies = policies;
     this.users = users;
-    this.info = new InfoReport(node);
     this.settings = node.settings();
 
     this.cluster = new ClusterReplies(node::view, node.config().cluster().announceReplicas());
@@ -159,14 +157,14 @@ public final class ServerCommands {
     var end = connection.localEnd();
     return switch (command) {
       case ServerCommand.Info wanted when wanted.sections().isEmpty() && connection.session().isReadyCheck() ->
-        info.withoutRole(connection.isStandalone());
-      case ServerCommand.Info wanted -> info.reply(wanted.sections(), connection.isStandalone());
+        new InfoReport(node).withoutRole(connection.isStandalone());
+      case ServerCommand.Info wanted -> new InfoReport(node).reply(wanted.sections(), connection.isStandalone());
       case ServerCommand.Time time -> ServerCommand.Time.reply(NodeClock.of(vertx).wallMicros());
-      case ServerCommand.LastSave save -> RespValue.integer(info.savedAtSeconds());
+      case ServerCommand.LastSave save -> RespValue.integer(new InfoReport(node).savedAtSeconds());
       case ServerCommand.ConfigGet get -> settings.matching(get.patterns(), connection.isStandalone());
 
       case ServerCommand.ConfigResetStat reset -> {
-        info.reset();
+        new InfoReport(node).reset();
         yield RespValue.OK;
       }
       case ServerCommand.ConfigRewrite rewrite -> RespValue.error("ERR The server is running without a config file");
@@ -186,7 +184,7 @@ public final class ServerCommands {
         yield RespValue.OK;
       }
       case ServerCommand.LatencyHistogram asked -> times.histograms(asked.names());
-      case ServerCommand.MemoryStats stats -> MemoryUse.of(node).stats(node);
+      case ServerCommand.MemoryStats stats -> MemoryUse.of(node, node.engine().figures()).stats(node);
       case ServerCommand.Lolwut art -> drawing();
       case ServerCommand.Shutdown shutdown -> shutDown(connection);
       case ServerCommand.ConfigSet set -> throw new IllegalArgumentException("its reply follows later");

@@ -2,6 +2,7 @@ package dev.torc.verticles.client.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.torc.cluster.antientropy.PairRound;
 import dev.torc.cluster.recovery.CatchUpState;
 import dev.torc.cluster.storage.HintAnswer.Owed;
@@ -9,6 +10,7 @@ import dev.torc.cluster.storage.HintAnswer.Tally;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.StateFixture;
 import dev.torc.verticles.time.SystemClock;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,16 @@ class InfoReportTest {
         .isBetween(7L, (SystemClock.now().wallMillis() - began) / 1_000);
     node.state.upkeep().onCatchUp(new CatchUpState(100, 64, 1_234, began, true, 0));
     assertThat(line("catching_up:")).endsWith(", waiting: too few of the other replicas can be reached");
+  }
+
+  /** Many clients send INFO on each new connection. */
+  @Test
+  void aReportAllocatesUnder200Kilobytes() {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    new InfoReport(node.state).reply(List.of(), false);
+    long before = threads.getCurrentThreadAllocatedBytes();
+    new InfoReport(node.state).reply(List.of(), false);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200_000);
   }
 
   private static long seconds(String pattern, String line) {
