@@ -76,7 +76,7 @@ public final class SlotCounts {
     long sum = 0;
     for (var range : ranges) {
       for (int slot = range.from(), end = range.to() + 1; slot < end; slot++) {
-        // Plain reads let the compiler unroll this loop, which each INFO runs several times.
+        // Each INFO runs this loop several times, and needs no order among the slots.
         long count = counts.getPlain(slot);
         if (count == UNCOUNTED) {
           return UNCOUNTED;

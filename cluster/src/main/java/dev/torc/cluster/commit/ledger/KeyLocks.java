@@ -177,7 +177,7 @@ public final class KeyLocks {
     return false;
   }
 
-  /** Whether the answer to the step is the same before and after the outcome of any other batch. */
+  /** Whether the step reads no record that a waiting outcome changes. The outcome then counts as a later arrival. */
   public boolean mayPassOutcomes(BatchStep step) {
     return step instanceof BatchStep.Accept
         || (step instanceof BatchStep.Prepare it && !isAnyLockedBy(any -> true, it.batch().keys()));

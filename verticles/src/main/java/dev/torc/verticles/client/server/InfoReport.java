@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  *
  * <p>
  * Many clients send INFO on each new connection, and their event loop waits for it. So a report serves one command, and
- * reads each costly figure at most once.
+ * keeps the figures of the engine and of the cluster that several sections need.
  */
 public final class InfoReport {
   /** A client gets these sections only if it asks for them or for all. */
