@@ -10,6 +10,9 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
@@ -29,6 +32,12 @@ public final class LogFile {
   private static final int MIDDLE = 3;
   private static final int LAST = 4;
 
+  /** The types of a log that reuses an older file. Torc writes no such log, so only damage has them. */
+  private static final Set<Integer> RECYCLED = Set.of(5, 6, 7, 8, 11, 131);
+
+  /** No type of RocksDB has this bit. */
+  private static final int UNKNOWN_BIT = 0x40;
+
   /** Receives the content of a file in its order. */
   public interface Visitor {
     /** It gets only so much of each record. With long keys, one record of a manifest can exceed the heap. */
@@ -46,7 +55,7 @@ public final class LogFile {
   }
 
   private final Visitor visitor;
-  private final ByteBuffer block = ByteBuffer.allocate(BLOCK).order(ByteOrder.LITTLE_ENDIAN);
+  private final ByteBuffer block = newBlock();
 
   /** The fragments of the present record; null between two records. */
   private ByteArrayOutputStream begun;
@@ -63,7 +72,7 @@ public final class LogFile {
       var reader = new LogFile(visitor);
       long size = channel.size();
       for (long offset = 0; offset < size; offset += BLOCK) {
-        if (reader.load(channel, offset)) {
+        if (load(reader.block, channel, offset)) {
           reader.readBlock(offset);
         } else {
           reader.fault(false);
@@ -82,7 +91,57 @@ public final class LogFile {
     }
   }
 
-  private boolean load(FileChannel channel, long offset) {
+  /**
+   * Sets one bit in each damaged head that has the type of a recycled log, so that RocksDB takes it for a wrong
+   * checksum. Its reader would parse such a head again without end. No readable record changes. A file without such a
+   * head is only read.
+   */
+  public static void maskRecycledTypes(Path file) throws IOException {
+    for (long offset : recycledTypes(file)) {
+      try (var channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        var type = ByteBuffer.allocate(1);
+        channel.read(type, offset);
+        channel.write(type.put(0, (byte) (type.get(0) | UNKNOWN_BIT)).clear(), offset);
+      }
+    }
+  }
+
+  /** RocksDB reads each block up to its first damaged head, also behind a damaged block. */
+  private static List<Long> recycledTypes(Path file) {
+    var offsets = new ArrayList<Long>();
+    var block = newBlock();
+    try (var channel = FileChannel.open(file)) {
+      long size = channel.size();
+      for (long offset = 0; offset < size && load(block, channel, offset); offset += BLOCK) {
+        int at = 0;
+        while (isFragment(block, at)) {
+          at = end(block, at);
+        }
+        if (at + HEAD <= block.limit() && RECYCLED.contains(Byte.toUnsignedInt(block.get(at + 6)))) {
+          offsets.add(offset + at + 6);
+        }
+      }
+    } catch (IOException unreadable) {
+      // RocksDB meets the same error, and reports it.
+    }
+    return offsets;
+  }
+
+  private static ByteBuffer newBlock() {
+    return ByteBuffer.allocate(BLOCK).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private static int end(ByteBuffer block, int at) {
+    return at + HEAD + (at + HEAD > block.limit() ? 0 : block.getChar(at + 4));
+  }
+
+  private static boolean isFragment(ByteBuffer block, int at) {
+    int end = end(block, at);
+    return end <= block.limit() && block.get(at + 6) != 0
+        && block.getInt(at) == checksum(block.get(at + 6), block.array(), at + HEAD, end);
+  }
+
+  private static boolean load(ByteBuffer block, FileChannel channel, long offset) {
     try {
       block.clear();
       for (int read = 0; read >= 0 && block.hasRemaining();) {
@@ -98,9 +157,8 @@ public final class LogFile {
   private void readBlock(long offset) throws IOException {
     int at = 0;
     while (at < block.limit() && BLOCK - at >= HEAD) {
-      int end = at + HEAD + (at + HEAD > block.limit() ? 0 : block.getChar(at + 4));
-      if (end <= block.limit() && block.get(at + 6) != 0
-          && block.getInt(at) == checksum(block.get(at + 6), block.array(), at + HEAD, end)) {
+      int end = end(block, at);
+      if (isFragment(block, at)) {
         onFragment(block.get(at + 6), at + HEAD, end, offset);
         at = end;
       } else {

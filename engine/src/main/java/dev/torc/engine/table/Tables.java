@@ -5,7 +5,9 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.files.DatabaseFiles;
+import dev.torc.engine.files.LogFile;
 import dev.torc.engine.files.LogReach;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +29,7 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -101,7 +104,7 @@ public final class Tables implements AutoCloseable {
     var tuning = new Tuning(config);
     tuning.options().setWalRecoveryMode(log);
     try {
-      var tables = Tuning.tables(directory);
+      var tables = tablesToOpen(directory, tuning);
       var handles = new ArrayList<ColumnFamilyHandle>();
       var db = RocksDB.open(tuning.options(), directory.toString(), tuning.families(tables), handles);
       return new Tables(tuning, db, tables, handles, config.writeSync()).withOthers().withHeldFiles();
@@ -111,7 +114,7 @@ public final class Tables implements AutoCloseable {
     }
   }
 
-  /** Opens for reading only, and changes no file. The log is read up to its first incomplete entry. */
+  /** Opens for reading only, and changes no readable byte. The log is read up to its first incomplete entry. */
   public static Tables openForReading(Path directory, EngineConfig config) throws RocksDBException {
     return openForReading(directory, config, true, options -> {});
   }
@@ -122,7 +125,7 @@ public final class Tables implements AutoCloseable {
     var tuning = new Tuning(config, verifiesLogs);
     changes.accept(tuning.options().setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery));
     try {
-      var tables = Tuning.tables(directory);
+      var tables = tablesToOpen(directory, tuning);
       var handles = new ArrayList<ColumnFamilyHandle>();
       var db = RocksDB.openReadOnly(tuning.options(), directory.toString(), tuning.families(tables), handles);
       return new Tables(tuning, db, tables, handles, config.writeSync()).withOthers();
@@ -130,6 +133,23 @@ public final class Tables implements AutoCloseable {
       tuning.close();
       throw failed;
     }
+  }
+
+  /** Each opening begins here, before RocksDB reads a manifest or a log. */
+  private static List<Table> tablesToOpen(Path directory, Tuning tuning) throws RocksDBException {
+    var logs = tuning.options().walDir();
+    try {
+      for (var manifest : new DatabaseFiles(directory).manifests()) {
+        LogFile.maskRecycledTypes(manifest);
+      }
+      for (var log : new DatabaseFiles(logs.isEmpty() ? directory : Path.of(logs)).logs()) {
+        LogFile.maskRecycledTypes(log);
+      }
+    } catch (IOException failed) {
+      var what = "the logs of " + directory + " cannot be prepared for reading: " + failed;
+      throw new RocksDBException(what, new Status(Status.Code.IOError, Status.SubCode.None, what));
+    }
+    return Tuning.tables(directory);
   }
 
   /** A process that has ended during a copy may leave more flushed files than the usual limit allows. */
