@@ -53,7 +53,10 @@ public final class Simulation {
   static Result run(long seed, boolean tracing) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), Mutant.NONE, true);
     Distances.draw(cluster);
-    return run(cluster, List.of(MergedWorkloads.of(cluster), new CommandWorkload(cluster)));
+    List<JudgedWorkload> judged = List.of(MergedWorkloads.of(cluster), new CommandWorkload(cluster));
+    var plan = plan(cluster);
+    plan.addNearlyFullDisks();
+    return run(cluster, judged, plan.entries());
   }
 
   /**
@@ -63,16 +66,16 @@ public final class Simulation {
    */
   public static Result run(long seed, Mutant mutant, boolean tracing, boolean moves) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), mutant, moves);
-    return run(cluster, List.of());
+    return run(cluster, List.of(), plan(cluster).entries());
   }
 
-  private static Result run(SimCluster cluster, List<JudgedWorkload> judged) {
+  private static FaultPlan plan(SimCluster cluster) {
     cluster.clients().expectNoErrorWithoutFaults();
     var plan = FaultPlan.of(cluster);
     if (cluster.moves() && cluster.kernel().seed() % USERS_EVERY == 0) {
       plan.addUsers();
     }
-    return run(cluster, judged, plan.entries());
+    return plan;
   }
 
   /** @param judged further clients, beside those of strings */

@@ -302,6 +302,11 @@ public final class SimDisk {
     isNearlyFull = true;
   }
 
+  /** Ends {@link #fillNearly}. */
+  public void makeRoom() {
+    isNearlyFull = false;
+  }
+
   /** From now on each batch and each sync takes this time. */
   public void take(long millis) {
     fixedMillis = millis;

@@ -20,6 +20,9 @@ public sealed interface Fault {
 
   record DiskErrors(int node, long millis) implements Fault {}
 
+  /** All disks at once, so that no majority votes for a batch that needs space. */
+  record NearlyFullDisks(long millis) implements Fault {}
+
   /** Data is damaged while the process runs. The node sets its database aside and starts with an empty one. */
   record Rot(int node) implements Fault {}
 

@@ -70,6 +70,12 @@ public final class FaultPlan {
         new OperatorChange.ChangeUsers(new UserChange.Set(Bytes.of("user" + at), List.of(), false)))));
   }
 
+  /** Once, all disks are nearly full. Only ordered commands notice it. */
+  public void addNearlyFullDisks() {
+    drawIf(!config.isCalm(),
+        () -> add(random.nextLong(config.activeMillis() / 2), new Fault.NearlyFullDisks(random.between(500, 1_500))));
+  }
+
   /** The operator changes the cluster's N. */
   public void addChangeOfReplicas() {
     add(random.nextLong(config.activeMillis() / 2),

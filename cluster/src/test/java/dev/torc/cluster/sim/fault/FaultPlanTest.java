@@ -24,6 +24,7 @@ class FaultPlanTest {
   private static Stream<Fault> faults(long seed) {
     var plan = FaultPlan.of(cluster(seed));
     plan.addUsers();
+    plan.addNearlyFullDisks();
     return plan.entries().stream().map(FaultPlan.Entry::fault);
   }
 

@@ -44,6 +44,10 @@ public final class Nemesis {
         cluster.node(node).disk().fail(true);
         kernel.after(millis, () -> cluster.node(node).disk().fail(false));
       }
+      case Fault.NearlyFullDisks(long millis) -> cluster.nodes().forEach(node -> {
+        node.disk().fillNearly();
+        kernel.after(millis, node.disk()::makeRoom);
+      });
       case Fault.Rot(int index) -> ifUp(index, node -> node.disk().lose(false));
       case Fault.Pause(int node, long millis) -> {
         cluster.node(node).pause();
