@@ -7,6 +7,7 @@ import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.workload.RepeatingWorkload;
 import java.util.ArrayList;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -19,9 +20,18 @@ class RepetitionSimulationTest {
 
   @Test
   void aCommandThatIsSentThroughSeveralNodesIsAppliedOnceAndHasOneReply() {
+    check(Seeds.of(10, it -> !SimConfig.of(it).farJumps()));
+  }
+
+  @Test
+  void withoutFaultsOfTheClusterARepetitionGetsNoError() {
+    check(Seeds.of(2, it -> SimConfig.of(it).isCalm() && !SimConfig.of(it).farJumps()));
+  }
+
+  private static void check(LongStream seeds) {
     var workloads = new ArrayList<RepeatingWorkload>(1);
     long recovered = 0;
-    for (long seed : Seeds.of(10, it -> !SimConfig.of(it).farJumps()).toArray()) {
+    for (long seed : seeds.toArray()) {
       assertThat(CollectionSimulation.run(seed, Mutant.NONE, null, cluster -> {
         workloads.add(new RepeatingWorkload(cluster));
         return workloads.getLast();

@@ -19,7 +19,9 @@ import java.util.function.Supplier;
 
 /**
  * Clients that give each command an id, and send it through other nodes until it has a reply. They also give up on a
- * node that is only slow, so attempts overlap and arrive in any order.
+ * node that is only slow, so attempts overlap and arrive in any order. An attempt is uncertain if another one overtakes
+ * it, or if it comes after the deadline. A calm run expects no error. So there a client only loses replies that the
+ * node has sent, and repeats at once.
  *
  * <p>
  * A command pushes a name of its own onto a list, or moves the first name of a list to another one. The committed
@@ -30,6 +32,7 @@ public final class RepeatingWorkload implements JudgedWorkload {
   private static final long DEADLINE_MILLIS = 4_000;
 
   private final SimCluster cluster;
+  private final boolean isCalm;
   private final List<Repeated> commands = new ArrayList<>();
 
   /** One command with all its attempts. */
@@ -69,8 +72,8 @@ public final class RepeatingWorkload implements JudgedWorkload {
         int attempt = ++attempts;
         cluster.clients().connect(node.index()).observedBy(this::onRequest).send(
             "KV.ONCE id" + number + " " + deadlineMillis + " " + (isInDoubt ? attempt : 1) + " " + line,
-            answer -> onReply(attempt, answer));
-        if (random.happens(0.4)) {
+            answer -> onReply(attempt, isCalm && random.happens(0.4) ? SimReply.LOST : answer));
+        if (!isCalm && random.happens(0.4)) {
           kernel.after(random.between(0, 30), () -> onReply(attempt, SimReply.LOST));
         }
       }
@@ -93,7 +96,7 @@ public final class RepeatingWorkload implements JudgedWorkload {
         end();
       } else {
         isInDoubt |= answer.isUncertain();
-        cluster.kernel().after(random.happens(0.02) ? 4 * DEADLINE_MILLIS : 10, this::attempt);
+        cluster.kernel().after(!isCalm && random.happens(0.02) ? 4 * DEADLINE_MILLIS : 10, this::attempt);
       }
     }
 
@@ -105,6 +108,7 @@ public final class RepeatingWorkload implements JudgedWorkload {
 
   public RepeatingWorkload(SimCluster cluster) {
     this.cluster = cluster;
+    this.isCalm = cluster.config().isCalm();
   }
 
   @Override
