@@ -20,7 +20,8 @@ import org.rocksdb.RocksDBException;
 
 /**
  * One page of deleted keys that are old enough to be reaped. In each slot the entries are sorted by age, so the scan
- * skips all younger ones with one seek.
+ * skips all younger ones with one seek, also those that RocksDB has deleted. A page cannot end among the older entries
+ * that have the same slot and millisecond.
  */
 final class LeftoverScan {
   /** A look is a seek, or a read of a record. A page should take no longer than a slice or two. */
@@ -40,6 +41,7 @@ final class LeftoverScan {
 
   Page page() throws RocksDBException {
     try (var entries = tables.keys(Table.LEFTOVERS, ScanPoint.END, budget)) {
+      entries.wantOnlyUpTo(Hlc.millis(asked.beforeHlc()));
       var next = entries.read(asked.ranges(), asked.from(), () -> take(entries));
       return new Page(keys, next);
     }

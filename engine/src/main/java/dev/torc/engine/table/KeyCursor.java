@@ -26,6 +26,7 @@ public final class KeyCursor implements AutoCloseable {
   /** The place of the last entry or of the first seek; negative before that. */
   private long begunPlace = -1;
   private boolean isValid;
+  private long lastWantedPosition = Long.MAX_VALUE;
 
   /**
    * @param end no entry from this point on is read
@@ -44,13 +45,17 @@ public final class KeyCursor implements AutoCloseable {
     current = groups.getFirst();
   }
 
+  /** Lets the cursor go on with the next slot if it pauses behind this position. It may then omit later entries. */
+  public void wantOnlyUpTo(long position) {
+    lastWantedPosition = position;
+  }
+
   /** Moves forwards only. */
   public void seek(ScanPoint point) throws RocksDBException {
     begunPlace = begunPlace < 0 ? point.number() : begunPlace;
     for (var group : groups) {
       if (group.place < point.number()) {
-        group.entries.seek(DiskKey.of(point, group.isOutside));
-        group.read();
+        group.seek(point);
       }
     }
     settle();
@@ -125,8 +130,12 @@ public final class KeyCursor implements AutoCloseable {
         begunPlace = isValid ? current.place : begunPlace;
         return;
       }
-      current.entries.resume();
-      current.read();
+      if (point().position() > lastWantedPosition) {
+        current.seek(new ScanPoint(point().slot() + 1, 0));
+      } else {
+        current.entries.resume();
+        current.read();
+      }
     }
   }
 
@@ -142,6 +151,11 @@ public final class KeyCursor implements AutoCloseable {
       this.isOutside = isOutside;
       this.entries = tables.iterate(
           new RowRange(table, DiskKey.of(ScanPoint.START, isOutside), DiskKey.of(end, isOutside)), budget, true);
+    }
+
+    private void seek(ScanPoint point) throws RocksDBException {
+      entries.seek(DiskKey.of(point, isOutside));
+      read();
     }
 
     private void read() {

@@ -101,6 +101,18 @@ class AgeTest {
     assertThat(String.join("\n", broken)).as("-Dage.seed=" + SEED).isEmpty();
   }
 
+  /** The clock stands still, so all entries have the same slot and millisecond. */
+  @Test
+  void theSearchForOldTombstonesSkipsYoungOnesThatAreGone(@TempDir Path directory) throws RocksDBException {
+    try (var bench = new Bench(directory)) {
+      Stream.of("SET {a}# v", "DEL {a}#", "SET {a}# v").forEach(line -> Keys.fill(bench, line, 0, GONE));
+
+      bench.cost(new Tasks(bench).overQueues().get("search for old tombstones"));
+
+      assertThat(bench.longestCallSteps()).isLessThan(FEW_STEPS);
+    }
+  }
+
   private void compare(String when, Store young, Store old) {
     young.rest();
     old.rest();
