@@ -70,7 +70,9 @@ final class KeyspaceJudge {
     var seen = such(isSeen, keys);
     return reply -> {
       boolean isDone = isResult(line, reply);
-      for (var key : reply.isRefused() || Replies.isBadLevel(reply) ? List.<KeyModel>of() : keys) {
+      // A level may fit the N of one prefix and not that of the next. The flush is then uncertain.
+      boolean hasNoEffect = !reply.isUncertain() && (reply.isRefused() || Replies.isBadLevel(reply));
+      for (var key : hasNoEffect ? List.<KeyModel>of() : keys) {
         key.note(cluster.kernel().now(), line + " (" + setting + ")", reply);
         key.isKnown &= isDone && seen.contains(key) && isSeen.test(key);
         key.onWritten(promises.ofOrdered(promises.level(setting.write(), false, key), key, setting.node()),
