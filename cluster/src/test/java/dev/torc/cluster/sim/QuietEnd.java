@@ -237,16 +237,16 @@ public final class QuietEnd {
 
   /**
    * Anti-entropy never ends, but each single comparison does. Between distant nodes the periodic requests overlap, so
-   * the network is short while this waits for a moment without any. Among many nodes, some message is always delayed.
-   * So the second half of the wait has no long delays either.
+   * the network is short while this waits for a moment without any. Among many nodes, some message or disk is always
+   * delayed. So the second half of the wait has no long delays either.
    */
   private void checkNothingIsOpen() {
     cluster.network().ignoreDistances(true);
     for (int i = 0; i < COMPARISON_MILLIS && cluster.nodes().stream().anyMatch(QuietEnd::isBusy); i++) {
-      cluster.network().ignoreTail(i >= COMPARISON_MILLIS / 2);
+      ignoreTail(i >= COMPARISON_MILLIS / 2);
       pass(1);
     }
-    cluster.network().ignoreTail(false);
+    ignoreTail(false);
     cluster.network().ignoreDistances(false);
     cluster.clients().checkAllAnswered();
     for (var node : cluster.nodes()) {
@@ -256,6 +256,11 @@ public final class QuietEnd {
           Invariant.NOTHING_STAYS_OPEN,
           () -> "node " + node.index() + " has " + operations + " operations and " + calls + " calls open");
     }
+  }
+
+  private void ignoreTail(boolean ignores) {
+    cluster.network().ignoreTail(ignores);
+    cluster.nodes().forEach(node -> node.disk().ignoreTail(ignores));
   }
 
   private static int openCalls(SimNode node) {

@@ -64,6 +64,7 @@ public final class SimDisk {
   boolean isNearlyFull;
   /** The time of each batch and each sync; 0 if it is random. */
   private long fixedMillis;
+  private boolean ignoresTail;
   /** The time of each sync, while other steps take none; 0 if {@link #latency} applies to both. */
   private long syncMillis;
   private long syncBeginMillis = Long.MIN_VALUE / 2;
@@ -316,6 +317,11 @@ public final class SimDisk {
   /** From now on each sync takes this time, and other steps take none. */
   public void syncIn(long millis) {
     syncMillis = millis;
+  }
+
+  /** While this is set, no batch or sync begins one of the rare stalls. */
+  public void ignoreTail(boolean ignores) {
+    ignoresTail = ignores;
   }
 
   public void fail(boolean fails) {
@@ -599,7 +605,7 @@ public final class SimDisk {
       return fixedMillis;
     }
     var kernel = cluster.kernel();
-    if (!random.happens(0.02)) {
+    if (ignoresTail || !random.happens(0.02)) {
       return random.between(1, 4);
     }
     long millis = random.between(20, 300);
