@@ -42,6 +42,8 @@ class HotKeyTest {
   @MethodSource("sizes")
   void theReplicasPerformAFewStepsForEachNodeAndBound(int nodes) {
     test.begin(nodes, false, KEY);
+    // While a read is late, each node starts another one every 50 ms.
+    test.cluster.nodes().forEach(node -> node.disk().ignoreTail(true));
     assertThat(test.set(0, KEY, "1").outcome()).isInstanceOf(Outcome.Written.class);
     read(READ, 1_000);
     test.hold((node, effect) -> {
