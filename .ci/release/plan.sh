@@ -52,14 +52,20 @@ new_seed() {
   shuf -n 1 -i 10001-999999
 }
 
+# Keeps the files of test classes, except those that the expression names.
+except() {
+  grep 'Test\.java$' | grep -vE "/($1)\.java$"
+}
+
+# SimulationTest demands shares of successful requests, and rare events. These vary too much among fewer seeds.
 idle_samples() {
   local file
   echo "0 cluster/SimulationTest sim.from=$(new_seed) sim.seeds=100"
-  for file in $(sources_with '\bSeeds\.of\(|\bCollectionSimulationTest\.check\(' | grep 'Test\.java$' | shuf); do
+  for file in $(sources_with '\bSeeds\.of\(|\bCollectionSimulationTest\.check\(' | except SimulationTest | shuf); do
     step_of "$file" "sim.from=$(new_seed)"
   done
   # The full size of DetectionScaleTest is a part of its own.
-  for file in $(sources_with 'TestSize\.' | grep '^cluster/.*Test\.java$' | grep -v DetectionScaleTest | shuf -n 4); do
+  for file in $(sources_with 'TestSize\.' | grep '^cluster/' | except '(Simulation|DetectionScale)Test' | shuf -n 4); do
     step_of "$file" tests.full=true "sim.from=$(new_seed)"
   done
 }
