@@ -9,6 +9,7 @@ import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -71,6 +72,9 @@ public sealed interface BatchAnswer extends StoreAnswer {
    *   none can. From format 5 on
    */
   record Watermark(long beforeMillis, List<Long> exceptions, long formerMillis) implements BatchAnswer {}
+
+  /** @param relayed the last watermarks that the replica has got of the silent voters. From format 6 on */
+  record Watermarks(Watermark own, Map<NodeId, Watermark> relayed) implements BatchAnswer {}
 
   /**
    * A page of the outcomes and replies that a replica keeps.

@@ -116,8 +116,17 @@ public sealed interface BatchStep extends StoreStep {
    */
   record Review(boolean withVoters) implements BatchStep {}
 
-  /** Asks which old batches the replica still needs. Answered with {@link BatchAnswer.Watermark}, after a sync. */
-  record AskWatermark() implements BatchStep {}
+  /**
+   * Asks which old batches the replica still needs. Answered with {@link BatchAnswer.Watermark}, after a sync.
+   *
+   * @param silent voters that do not answer the sender. If there are any, the answer is {@link BatchAnswer.Watermarks}.
+   *   A node of format 5 does not get this list
+   */
+  record AskWatermark(List<NodeId> silent) implements BatchStep {
+    public AskWatermark() {
+      this(List.of());
+    }
+  }
 
   /** Drops the batches that none of their voters needs, by their answers. For the own ledger. */
   record Forget(Map<NodeId, BatchAnswer.Watermark> watermarks) implements BatchStep {}

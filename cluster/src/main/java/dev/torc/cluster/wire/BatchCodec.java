@@ -10,6 +10,7 @@ import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
@@ -23,7 +24,9 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * The binary form of batches, of the steps that commit them, and of their answers. From format 3 on.
@@ -48,6 +51,8 @@ public final class BatchCodec {
   private static final int LONG_CLAIM = 12;
   /** From format 5 on. The mark is never left out, because the executor relies on it. */
   private static final int PREPARE_NEAR = 13;
+  /** From format 6 on, as is its answer. */
+  private static final int ASK_WATERMARKS = 14;
 
   private static final int YES = 1;
   private static final int CONFLICTING = 2;
@@ -60,6 +65,7 @@ public final class BatchCodec {
   private static final int OUTSIDE = 9;
   private static final int WATERMARK = 10;
   private static final int ENDED = 11;
+  private static final int WATERMARKS = 12;
 
   private static final Verdict[] VERDICTS = Verdict.values();
 
@@ -76,6 +82,8 @@ public final class BatchCodec {
       case BatchStep.End it ->
         out.u8(END).i64(it.id()).u8(it.verdict().ordinal()).optional(it.batch(), BatchCodec::write);
       case BatchStep.Await it -> writeIds(it.batches(), out.u8(AWAIT)).varint(it.mostMillis());
+      case BatchStep.AskWatermark it when !it.silent().isEmpty() && out.format() > Format.FIFTH ->
+        writeNodes(it.silent(), out.u8(ASK_WATERMARKS));
       case BatchStep.AskWatermark it -> out.u8(ASK_WATERMARK);
       case BatchStep.Fence it ->
         write(it.after(), out.u8(FENCE).u16(it.slots().from()).u16(it.slots().to()).i64(it.stampMillis()));
@@ -104,6 +112,7 @@ public final class BatchCodec {
       case END -> new BatchStep.End(in.i64(), in.oneOf(VERDICTS), in.optional(BatchCodec::readBatch));
       case AWAIT -> new BatchStep.Await(in.all(ByteReader::i64), in.varint());
       case ASK_WATERMARK -> new BatchStep.AskWatermark();
+      case ASK_WATERMARKS -> new BatchStep.AskWatermark(readNodes(in));
       case FENCE -> new BatchStep.Fence(readRange(in), in.i64(), readOptionalLong(in));
       case CLAIM -> readClaim(in);
       case LONG_CLAIM -> new BatchStep.LongClaim(readClaim(in));
@@ -137,10 +146,10 @@ public final class BatchCodec {
       case BatchAnswer.Preempted it -> out.u8(PREEMPTED).i64(it.ballot());
       case BatchAnswer.Decided it -> out.u8(DECIDED).u8(it.verdict().ordinal());
       case BatchAnswer.Outside it -> out.u8(OUTSIDE).bool(it.hasVotedYes());
-      case BatchAnswer.Watermark it -> {
-        writeIds(it.exceptions(), out.u8(WATERMARK).i64(it.beforeMillis()));
-        out.varint(it.formerMillis());
-      }
+      case BatchAnswer.Watermark it -> writeWatermark(it, out.u8(WATERMARK));
+      case BatchAnswer.Watermarks it -> writeWatermark(it.own(), out.u8(WATERMARKS)).all(
+          List.copyOf(it.relayed().entrySet()),
+          (entry, to) -> writeWatermark(entry.getValue(), to.i64(entry.getKey().value())));
       case BatchAnswer.Ended it -> write(it.last(), out.u8(ENDED).all(it.rows(), (row, to) -> to.bytes(row)));
       case BatchAnswer.Reviewed own -> throw notSent(own);
     }
@@ -159,11 +168,26 @@ public final class BatchCodec {
       case PREEMPTED -> new BatchAnswer.Preempted(in.i64());
       case DECIDED -> new BatchAnswer.Decided(in.oneOf(VERDICTS));
       case OUTSIDE -> new BatchAnswer.Outside(in.bool());
-      case WATERMARK ->
-        new BatchAnswer.Watermark(in.i64(), in.all(ByteReader::i64), in.varint());
+      case WATERMARK -> readWatermark(in);
+      case WATERMARKS -> new BatchAnswer.Watermarks(readWatermark(in), readRelayed(in));
       case ENDED -> new BatchAnswer.Ended(in.all(ByteReader::bytes), readOptionalLong(in));
       default -> throw new MalformedException("an answer about a batch of kind " + kind);
     };
+  }
+
+  private static ByteWriter writeWatermark(BatchAnswer.Watermark watermark, ByteWriter out) {
+    return writeIds(watermark.exceptions(), out.i64(watermark.beforeMillis())).varint(watermark.formerMillis());
+  }
+
+  private static BatchAnswer.Watermark readWatermark(ByteReader in) {
+    return new BatchAnswer.Watermark(in.i64(), in.all(ByteReader::i64), in.varint());
+  }
+
+  private static Map<NodeId, BatchAnswer.Watermark> readRelayed(ByteReader in) {
+    var relayed = new TreeMap<NodeId, BatchAnswer.Watermark>();
+    in.all(from -> Map.entry(new NodeId(from.i64()), readWatermark(from)))
+        .forEach(entry -> relayed.put(entry.getKey(), entry.getValue()));
+    return relayed;
   }
 
   public static ByteWriter write(Batch batch, ByteWriter out) {

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
@@ -22,6 +26,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -64,6 +69,18 @@ class PeerCodecTest {
         "Performed Open", "Performed Page", "Performed Reaped", "Performed Records", "Performed Reported",
         "Performed Reviewed",
         "Performed Seen", "Performed Settled", "Performed Tally", "Spread", "Together");
+  }
+
+  @Test
+  void relayedWatermarksTravelAndANodeOfFormatFiveIsAskedOnlyForItsOwn() {
+    var ask = new PeerMessage.Perform(1, 2, 3, new BatchStep.AskWatermark(List.of(new NodeId(4))));
+    var answer = new PeerMessage.Performed(1, 2, new BatchAnswer.Watermarks(new BatchAnswer.Watermark(5, List.of(), 0),
+        Map.of(new NodeId(4), new BatchAnswer.Watermark(6, List.of(7L), 8))));
+
+    assertThat(PeerCodec.decode(PeerCodec.encode(ask))).isEqualTo(ask);
+    assertThat(PeerCodec.decode(PeerCodec.encode(answer))).isEqualTo(answer);
+    assertThat(PeerCodec.encode(ask, Format.FIFTH))
+        .isEqualTo(PeerCodec.encode(new PeerMessage.Perform(1, 2, 3, new BatchStep.AskWatermark()), Format.FIFTH));
   }
 
   @Test

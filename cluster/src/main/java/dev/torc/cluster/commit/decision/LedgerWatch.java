@@ -5,12 +5,14 @@ import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -18,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * Starts a {@link Recovery} for each overdue lock of this node. Once a second, it asks the voters of its old batches
  * for their watermarks, and has the ledger forget what none of them needs. So a voter that is down keeps only its own
- * batches.
+ * batches. The other voters relay the watermark of a silent one, so a broken link keeps none.
  *
  * <p>
  * A batch gets more patience on a busy cluster. That does not count once one of its voters is down, because the
@@ -41,6 +43,9 @@ public final class LedgerWatch implements BackgroundTask {
 
   /** The latest answer of each voter. A watermark stays true, so a silent voter does not delay the others. */
   private final Map<NodeId, BatchAnswer.Watermark> watermarks = new TreeMap<>();
+
+  /** The voters that have not answered the last question. */
+  private final Set<NodeId> awaited = new TreeSet<>();
 
   public LedgerWatch(LedgerState ledger) {
     this.ledger = ledger;
@@ -97,14 +102,24 @@ public final class LedgerWatch implements BackgroundTask {
     watermarks.keySet().removeIf(context.ring()::isGone);
     context.ask(context.self(), new BatchStep.Forget(new TreeMap<>(watermarks)), TIMEOUT_MILLIS, (answer, later) -> {});
     watermarks.keySet().retainAll(voters);
+    var ask = new BatchStep.AskWatermark(voters.stream().filter(awaited::contains).toList());
+    awaited.clear();
+    awaited.addAll(voters);
     for (var voter : voters) {
       if (context.isLive(voter)) {
-        context.ask(voter, new BatchStep.AskWatermark(), TIMEOUT_MILLIS, (answer, later) -> {
-          if (answer instanceof BatchAnswer.Watermark watermark) {
-            watermarks.put(voter, watermark);
-          }
-        });
+        context.ask(voter, ask, TIMEOUT_MILLIS, (answer, later) -> onAnswer(voter, answer));
       }
+    }
+  }
+
+  private void onAnswer(NodeId voter, StoreAnswer answer) {
+    if (answer instanceof BatchAnswer.Watermark watermark) {
+      awaited.remove(voter);
+      watermarks.put(voter, watermark);
+    } else if (answer instanceof BatchAnswer.Watermarks several) {
+      onAnswer(voter, several.own());
+      several.relayed().forEach((silent, relayed) -> watermarks.merge(silent, relayed,
+          (known, other) -> other.beforeMillis() > known.beforeMillis() ? other : known));
     }
   }
 }

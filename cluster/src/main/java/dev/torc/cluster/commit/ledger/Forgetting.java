@@ -26,6 +26,8 @@ final class Forgetting {
 
   /** The wall time at which the last round of each recovery ends. */
   private final Map<Long, Long> rounds = new LinkedHashMap<>();
+  /** The last watermark of each voter, for peers whose link to it is broken. */
+  private final Map<NodeId, BatchAnswer.Watermark> heard = new TreeMap<>();
   private Map<NodeId, Integer> overdue = new TreeMap<>();
   private BatchAnswer.Yes yes = new BatchAnswer.Yes();
 
@@ -62,7 +64,16 @@ final class Forgetting {
     return now.isConfirmed() ? now.wallMillis() - 2 * maxSkewMillis : 0;
   }
 
-  BatchAnswer.Watermark watermark(Moment now) {
+  BatchAnswer answer(BatchStep.AskWatermark ask, Moment now) {
+    if (ask.silent().isEmpty()) {
+      return watermark(now);
+    }
+    var relayed = new TreeMap<NodeId, BatchAnswer.Watermark>();
+    ask.silent().stream().filter(heard::containsKey).forEach(voter -> relayed.put(voter, heard.get(voter)));
+    return new BatchAnswer.Watermarks(watermark(now), relayed);
+  }
+
+  private BatchAnswer.Watermark watermark(Moment now) {
     long before = settledBeforeMillis(now);
     rounds.values().removeIf(until -> until < before);
     var locked = entries.locking().stream().map(Entries.Locking::header).filter(it -> it.keepMillis() < before)
@@ -83,6 +94,8 @@ final class Forgetting {
   }
 
   void forget(BatchStep.Forget forget, Moment now) {
+    heard.putAll(forget.watermarks());
+    heard.keySet().removeIf(store.ring()::isGone);
     var own = watermark(now);
     var needed = new TreeSet<>(own.exceptions());
     forget.watermarks().values().forEach(watermark -> needed.addAll(watermark.exceptions()));

@@ -304,7 +304,7 @@ public final class Ledger<T> {
     return (step instanceof BatchStep.Prepare || step instanceof BatchStep.PrepareStaged)
         && answer instanceof BatchAnswer.Yes
         || answer instanceof BatchAnswer.Promised || answer instanceof BatchAnswer.Accepted
-        || answer instanceof BatchAnswer.Watermark;
+        || answer instanceof BatchAnswer.Watermark || answer instanceof BatchAnswer.Watermarks;
   }
 
   private void perform(Asked<T> asked, Consumer<StoreAnswer> reply, Moment now) {
@@ -326,7 +326,7 @@ public final class Ledger<T> {
       case BatchStep.Await await ->
         await(asked, await.batches().equals(KeyLocks.UNKNOWN) ? locking() : await.batches(), await.mostMillis(), now);
       case BatchStep.Review review -> reply.accept(review(review, now));
-      case BatchStep.AskWatermark ask -> reply.accept(forgetting.watermark(now));
+      case BatchStep.AskWatermark ask -> reply.accept(forgetting.answer(ask, now));
       case BatchStep.Forget forget -> {
         forgetting.forget(forget, now);
         reply.accept(CONFIRMED);

@@ -31,6 +31,7 @@ import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -350,6 +351,14 @@ class LedgerTest {
     assertThat(prepare(writing())).isInstanceOf(StoreAnswer.Failed.class);
     ledger.refusesRows = false;
     voted(writing());
+  }
+
+  @Test
+  void aWatermarkBesideRelayedOnesIsSyncedToo() {
+    end(voted(writing()), Verdict.COMMITTED);
+    ledger.ask(new BatchStep.AskWatermark(MemoryLedger.NODES));
+    ledger.losePower();
+    assertThat(ledger.locks.matter()).isFalse();
   }
 
   @Test
@@ -686,6 +695,17 @@ class LedgerTest {
     var settled = new BatchAnswer.Watermark(ledger.nowMillis, List.of(), 0);
     assertThat(keepsAfter(settled, settled, settled)).isFalse();
     voted(writing());
+  }
+
+  @Test
+  void theLastWatermarkOfASilentVoterIsRelayedUnchanged() {
+    var heard = new BatchAnswer.Watermark(3, List.of(4L), 5);
+    keepsAfter(heard, heard);
+    keepsAfter();
+    var own = (BatchAnswer.Watermark) ledger.ask(new BatchStep.AskWatermark());
+
+    assertThat(ledger.ask(new BatchStep.AskWatermark(MemoryLedger.NODES.subList(1, 3))))
+        .isEqualTo(new BatchAnswer.Watermarks(own, Map.of(MemoryLedger.NODES.get(1), heard)));
   }
 
   @Test

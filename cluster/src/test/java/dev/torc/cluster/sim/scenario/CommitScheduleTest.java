@@ -41,6 +41,18 @@ class CommitScheduleTest {
     assertThat(test.send(second, "INCR k").reply()).isEqualTo(":1");
   }
 
+  @Test
+  void votersWithABrokenLinkBetweenThemForgetTheirBatches() {
+    test.part(second, third);
+    assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":1");
+    test.pass(1_000);
+    assertThat(test.cluster.nodes()).allMatch(node -> node.disk().ledger().hasEntries());
+
+    test.pass(120_000);
+
+    assertThat(test.cluster.nodes()).noneMatch(node -> node.disk().ledger().hasEntries());
+  }
+
   /** A recovery finds the replica that has not voted, and aborts. */
   @Test
   void theVotesOfAMajorityAreNoCommit() {
