@@ -135,8 +135,9 @@ public sealed interface Outcome {
      *
      * @param version empty without an answer
      * @param record the version with its values; empty without an answer or if the values are large
-     * @param inSync whether it holds all that the other answers contain, and nothing that one of them has superseded
-     * @param error why there is no answer; empty if there is one
+     * @param inSync whether it holds all that the other answers contain, and nothing that one of them has superseded.
+     *   Of a collection, it must also have the same elements as most replicas of its version
+     * @param error why an answer is missing; otherwise empty
      */
     public record Copy(NodeId node, boolean isUp, Optional<VersionVector> version, Optional<StoredRecord> record,
         boolean inSync, String error) {}

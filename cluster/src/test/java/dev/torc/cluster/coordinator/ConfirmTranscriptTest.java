@@ -10,7 +10,10 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.collection.ValueType;
@@ -27,6 +30,9 @@ import org.junit.jupiter.api.Test;
 class ConfirmTranscriptTest extends Transcript {
   private static final StoredRecord OLD = record("old", 9, 1);
   private static final StoredRecord NEW = then(OLD, "new", 9, 2);
+  private static final StoredRecord COLLECTION = NOTHING.update(VersionVector.EMPTY, new Dot(9, 1),
+      Content.of(CollectionState.of(ValueType.HASH)));
+  private static final StoreStep LOOK = StoreStep.Look.atOutline(KEY);
   private static final List<NodeId> REPLICAS = THREE.preferenceList(KEY.slot()).nodes();
   private static final int OWN = REPLICAS.indexOf(SELF);
   private static final int SECOND = OWN == 0 ? 1 : 0;
@@ -138,7 +144,8 @@ class ConfirmTranscriptTest extends Transcript {
     var small = new StoreStep.Fetch(KEY, ExplainCoordination.LARGE_BYTES);
     says(ask(explain()), asked(0, 1, small), asked(1, 2, small), asked(2, 3, small));
     answer(OWN, 1 + OWN, held(OLD));
-    answer(SECOND, 1 + SECOND, heldVersion(NEW.version()));
+    says(answer(SECOND, 1 + SECOND, heldVersion(NEW.version())), asked(SECOND, 4, LOOK));
+    answer(SECOND, 4, new StoreAnswer.Seen(NEW, Summary.NONE));
     says(answer(THIRD, 1 + THIRD, failed(Cause.DISK, "the disk fails")), explained(
         new Copy(SELF, true, Optional.of(OLD.version()), Optional.of(OLD), false, ""),
         new Copy(REPLICAS.get(SECOND), true, Optional.of(NEW.version()), Optional.empty(), true, ""),
@@ -157,6 +164,53 @@ class ConfirmTranscriptTest extends Transcript {
         new Copy(REPLICAS.get(SECOND), true, Optional.empty(), Optional.empty(), false, "did not answer in 1000 ms"),
         new Copy(REPLICAS.get(THIRD), false, Optional.empty(), Optional.empty(), false, "cannot be reached")));
     nothingIsOpen();
+  }
+
+  @Test
+  void aReplicaThatLacksElementsIsNotInSync() {
+    explainCollection();
+    answer(OWN, 4 + OWN, elements(1));
+    answer(SECOND, 4 + SECOND, elements(2));
+    says(answer(THIRD, 4 + THIRD, elements(2)), explained(ofCollection(OWN, false, ""),
+        ofCollection(SECOND, true, ""), ofCollection(THIRD, true, "")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void withoutAMajorityForTheElementsNoReplicaIsInSync() {
+    explainCollection();
+    answer(OWN, 4 + OWN, elements(1));
+    answer(SECOND, 4 + SECOND, elements(2));
+    says(timeOut(), explained(ofCollection(OWN, false, ""), ofCollection(SECOND, false, ""),
+        ofCollection(THIRD, false, "did not answer in 1000 ms")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aReplicaThatCountsItsElementsIsAskedAgain() {
+    explainCollection();
+    answer(OWN, 4 + OWN, elements(1));
+    answer(THIRD, 4 + THIRD, elements(1));
+    says(answer(SECOND, 4 + SECOND, failed(Cause.COUNTING, "counting")), asked(SECOND, 7, LOOK));
+    says(answer(SECOND, 7, elements(1)), explained(ofCollection(OWN, true, ""), ofCollection(SECOND, true, ""),
+        ofCollection(THIRD, true, "")));
+    nothingIsOpen();
+  }
+
+  private void explainCollection() {
+    ask(explain());
+    for (int place = 0; place < 3; place++) {
+      says(answer(place, 1 + place, held(COLLECTION)), asked(place, 4 + place, LOOK));
+    }
+  }
+
+  private static StoreAnswer elements(long checksum) {
+    return new StoreAnswer.Seen(COLLECTION, new Summary(1, checksum, Summary.NO_EXPIRY));
+  }
+
+  private static Copy ofCollection(int place, boolean isInSync, String error) {
+    return new Copy(REPLICAS.get(place), true, Optional.of(COLLECTION.version()), Optional.of(COLLECTION), isInSync,
+        error);
   }
 
   private static Effect explained(Copy own, Copy second, Copy third) {

@@ -10,24 +10,44 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * The report of what each replica holds of a key, for an operator. Every live replica is asked. The report contains all
  * answers until the timeout. Nothing is merged or repaired. Of a large record, a replica only sends the version and the
- * number of siblings.
+ * number of siblings. The version does not cover the elements of a collection, so a second step asks for their checksum.
  */
 public final class ExplainCoordination extends Coordination {
   public static final int LARGE_BYTES = 1_024;
 
-  /** The answer of a replica, or the reason why there is none. */
-  private record Report(Optional<VersionVector> version, Optional<StoredRecord> record, int siblings, String error) {
-    private static Report failed(String error) {
-      return new Report(Optional.empty(), Optional.empty(), 0, error);
+  /**
+   * The answers of a replica. After an error, it keeps what the replica has answered before.
+   *
+   * @param checksum of the live elements
+   */
+  private record Report(Optional<VersionVector> version, Optional<StoredRecord> record, int siblings, long checksum,
+      String error) {
+    private static final Report NONE = new Report(Optional.empty(), Optional.empty(), 0, 0, "");
+
+    private Report withChecksum(long ofElements) {
+      return new Report(version, record, siblings, ofElements, error);
+    }
+
+    private Report withError(String reason) {
+      return new Report(version, record, siblings, checksum, reason);
+    }
+
+    /** A large record does not show its type. */
+    private boolean mayHaveElements() {
+      return record.map(root -> Summary.typeOf(root) != ValueType.STRING).orElse(true);
     }
   }
 
@@ -35,7 +55,7 @@ public final class ExplainCoordination extends Coordination {
   private PreferenceList replicas;
   private boolean[] isUp;
   private Report[] reports;
-  private int missing;
+  private final BitSet awaited = new BitSet();
 
   public ExplainCoordination(Request.Explain explain, ReplyTarget target) {
     super(target, explain.terms().timeoutMillis());
@@ -52,7 +72,8 @@ public final class ExplainCoordination extends Coordination {
     replicas = context.replicas(explain.key(), explain.terms());
     isUp = new boolean[replicas.size()];
     reports = new Report[replicas.size()];
-    missing = replicas.size();
+    Arrays.fill(reports, Report.NONE);
+    awaited.set(0, replicas.size());
     for (int i = 0; i < replicas.size(); i++) {
       var replica = replicas.nodes().get(i);
       isUp[i] = context.isLive(replica);
@@ -62,44 +83,63 @@ public final class ExplainCoordination extends Coordination {
     }
     for (int i = 0; i < replicas.size(); i++) {
       if (!isUp[i]) {
-        onReport(replicas.nodes().get(i), Report.failed("cannot be reached"), context);
+        fail(i, "cannot be reached", context);
       }
     }
   }
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    onReport(replica, report(answer), context);
+    int index = replicas.nodes().indexOf(replica);
+    switch (answer.content()) {
+      case StoreAnswer.Held held -> onRecord(index, new Report(Optional.of(held.record().version()),
+          Optional.of(held.record()), held.record().siblings().size(), 0, ""), context);
+      case StoreAnswer.HeldVersion held ->
+        onRecord(index, new Report(Optional.of(held.version()), Optional.empty(), held.siblings(), 0, ""), context);
+      case StoreAnswer.Seen seen -> complete(index, reports[index].withChecksum(seen.summary().checksum()), context);
+      case StoreAnswer.Failed failed when failed.cause() == StoreAnswer.Cause.COUNTING
+          && reports[index].version.isPresent() ->
+        askForChecksum(index, context);
+      case StoreAnswer.Failed failed -> fail(index, failed.reason(), context);
+      default -> fail(index, "unexpected answer " + answer.content().getClass().getSimpleName(), context);
+    }
   }
 
-  private static Report report(StoreAnswer answer) {
-    return switch (answer) {
-      case StoreAnswer.Held held -> new Report(Optional.of(held.record().version()), Optional.of(held.record()),
-          held.record().siblings().size(), "");
-      case StoreAnswer.HeldVersion held ->
-        new Report(Optional.of(held.version()), Optional.empty(), held.siblings(), "");
-      case StoreAnswer.Failed failed -> Report.failed(failed.reason());
-      case StoreAnswer.CatchingUp catchingUp -> report(catchingUp.content());
-      default -> Report.failed("unexpected answer " + answer.getClass().getSimpleName());
-    };
+  private void onRecord(int index, Report report, EventContext context) {
+    if (report.mayHaveElements()) {
+      reports[index] = report;
+      askForChecksum(index, context);
+    } else {
+      complete(index, report, context);
+    }
+  }
+
+  private void askForChecksum(int index, EventContext context) {
+    context.ask(this, replicas.nodes().get(index), StoreStep.Look.atOutline(explain.key()));
   }
 
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    onReport(replica, Report.failed(switch (failure) {
+    fail(replicas.nodes().indexOf(replica), switch (failure) {
       case UNDELIVERED -> "was not asked: too many messages wait for it (peer.queue-limit)";
       case LOST -> "the connection broke";
-    }), context);
+    }, context);
   }
 
   @Override
   public void onTimeout(EventContext context) {
+    awaited.stream().forEach(index -> reports[index] = reports[index].withError("did not answer" + within(context)));
     conclude(context);
   }
 
-  private void onReport(NodeId replica, Report what, EventContext context) {
-    reports[replicas.nodes().indexOf(replica)] = what;
-    if (--missing == 0) {
+  private void fail(int index, String reason, EventContext context) {
+    complete(index, reports[index].withError(reason), context);
+  }
+
+  private void complete(int index, Report report, EventContext context) {
+    reports[index] = report;
+    awaited.clear(index);
+    if (awaited.isEmpty()) {
       conclude(context);
     }
   }
@@ -107,24 +147,29 @@ public final class ExplainCoordination extends Coordination {
   private void conclude(EventContext context) {
     var copies = new ArrayList<Copy>(reports.length);
     for (int i = 0; i < reports.length; i++) {
-      var one = reports[i] == null ? Report.failed("did not answer" + within(context)) : reports[i];
-      copies.add(new Copy(replicas.nodes().get(i), isUp[i], one.version, one.record, isInSync(one), one.error));
+      var one = reports[i];
+      boolean isInSync = one.version.isPresent() && one.error.isEmpty() && hasLatestRecord(one) && hasUsualElements(one);
+      copies.add(new Copy(replicas.nodes().get(i), isUp[i], one.version, one.record, isInSync, one.error));
     }
     finish(new Outcome.Explained(List.copyOf(copies)), context);
   }
 
-  private boolean isInSync(Report one) {
-    if (one.version.isEmpty()) {
-      return false;
-    }
+  private boolean hasLatestRecord(Report one) {
     for (var other : reports) {
-      if (other != null && other.version.isPresent()) {
-        boolean same = one.version.get().equals(other.version.get());
-        if (same ? one.siblings > other.siblings : !one.version.get().covers(other.version.get())) {
+      if (other.version.isPresent()) {
+        boolean same = one.version.equals(other.version);
+        if (same ? one.siblings > other.siblings : !one.version.orElseThrow().covers(other.version.get())) {
           return false;
         }
       }
     }
     return true;
+  }
+
+  /** Checksums do not show who is behind. So the elements that most replicas of this version have count as current. */
+  private boolean hasUsualElements(Report one) {
+    var alike = Arrays.stream(reports).filter(other -> other.error.isEmpty() && other.version.equals(one.version)
+        && other.siblings == one.siblings).toList();
+    return 2 * alike.stream().filter(other -> other.checksum == one.checksum).count() > alike.size();
   }
 }
