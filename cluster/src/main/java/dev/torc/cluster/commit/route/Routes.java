@@ -22,6 +22,7 @@ import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 
 /**
  * Where ordered requests run. None of it matters for safety.
@@ -201,7 +202,8 @@ public final class Routes {
         && lags(request.anchor(), context)) {
       return first(request.anchor(), node -> isHeard(node, context), context);
     }
-    Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context);
+    Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context)
+        && !hasBecomeFar(node, request.anchor(), context);
     return switch (request.passing()) {
       case NEVER -> self;
       case ALLOWED -> context.now().steadyMillis() < rivalUntilMillis
@@ -250,6 +252,20 @@ public final class Routes {
     var estimates = context.estimates();
     return estimates.isOnProbation(node, context.now()) && estimates.sinceOrderedAnswerMillis(node,
         context.now()) >= ExecutorWatch.SILENT_MILLIS + estimates.roundTripMillis(node);
+  }
+
+  /**
+   * Any two majorities share a node. So the way to a peer is at most the way from here to a majority, plus that peer's
+   * remoteness. If it is much longer, gossip has not reported the peer's new remoteness yet.
+   */
+  private static boolean hasBecomeFar(NodeId node, int anchor, EventContext context) {
+    ToLongFunction<NodeId> millis = to -> to.equals(context.self())
+        ? 0
+        : context.estimates().latestMillis(to, context.now());
+    var owners = context.ring().preferenceList(anchor).owned().nodes();
+    long toMajority = owners.stream().mapToLong(millis).sorted().skip(owners.size() / 2).findFirst().orElse(0);
+    return millis.applyAsLong(node) >= toMajority + Remoteness.maxMillis(context.fitness(node).remoteness())
+        + ExecutorWatch.SILENT_MILLIS;
   }
 
   /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimConnection;
@@ -104,6 +105,26 @@ class RivalExecutorsTest {
     votes.release();
     assertThat(sent.reply()).isEqualTo(":1");
     assertThat(schedule.count(Effect.Event.STRONG_HANDED_ON)).isZero();
+  }
+
+  @Test
+  void noDetourEndsAtAnExecutorWhoseRemotenessIsOutdated() {
+    schedule.cluster.network().setDistance(nodes[0], nodes[1], 300, 0);
+    schedule.cluster.network().setDistance(nodes[0], nodes[2], 300, 0);
+    schedule.pass(10_000);
+    var far = schedule.cluster.node(nodes[0]).id();
+    var third = schedule.cluster.node(nodes[2]);
+    schedule.cluster.nodes().forEach(node -> node.coordinators().forEach(loop -> loop.onFitness(far, Fitness.FIT)));
+    var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it && it.to().equals(far)
+        && it.message() instanceof PeerMessage.Forward);
+    var sent = schedule.send(nodes[1], "INCR a");
+    schedule.passUntil(() -> !forwards.isEmpty());
+    var first = (PeerMessage.Forward) ((Effect.Send) forwards.getFirst()).message();
+    schedule.cluster.node(nodes[1]).perform(new Effect.Send(third.id(), new PeerMessage.Forward(first.id(),
+        first.deadlineMillis(), first.hlc(), ((Request.Execute) first.request()).passedOn(1_000))));
+    schedule.pass(20);
+    assertThat(forwards).hasSize(1);
+    assertThat(sent.reply()).isEqualTo(":1");
   }
 
   private static boolean isAnswer(PeerMessage message) {
