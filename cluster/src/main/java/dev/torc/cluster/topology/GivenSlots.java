@@ -35,6 +35,7 @@ public final class GivenSlots implements BackgroundTask {
   private final Trees trees;
   private final ToIntFunction<Key> replicasOf;
   private final ByteRate rate;
+  private final StepWindow window = new StepWindow();
   private final List<Release> open = new ArrayList<>();
   /** For each N, the slot at which the present look continues. */
   private final TreeMap<Integer, Integer> cursors = new TreeMap<>();
@@ -100,7 +101,7 @@ public final class GivenSlots implements BackgroundTask {
       last = slot;
       slot = slot + 1 < end ? trees.nextSlot(replicas, slot + 1) : -1;
     }
-    var release = new Release(new SlotRange(first, last), replicas, trees, replicasOf, rate, this::readPages);
+    var release = new Release(new SlotRange(first, last), replicas, trees, replicasOf, rate, window, this::readPages);
     if (release.begin(context)) {
       open.add(release);
     }

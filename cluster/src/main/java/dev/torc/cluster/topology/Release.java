@@ -49,6 +49,7 @@ final class Release {
   private final Trees trees;
   private final ToIntFunction<Key> replicasOf;
   private final ByteRate rate;
+  private final StepWindow window;
   private final Consumer<TaskContext> onProgress;
   /** For each owner, the parts of the tree in which its records differ. */
   private final TreeMap<NodeId, TreeSet<Integer>> differing = new TreeMap<>();
@@ -66,12 +67,13 @@ final class Release {
 
   /** @param onProgress called when the open requests are answered */
   Release(SlotRange slots, int replicas, Trees trees, ToIntFunction<Key> replicasOf, ByteRate rate,
-      Consumer<TaskContext> onProgress) {
+      StepWindow window, Consumer<TaskContext> onProgress) {
     this.slots = slots;
     this.replicas = replicas;
     this.trees = trees;
     this.replicasOf = replicasOf;
     this.rate = rate;
+    this.window = window;
     this.onProgress = onProgress;
     this.next = new SlotStep.Records(slots, new ScanPoint(slots.from(), 0), PAGE_BYTES);
   }
@@ -179,7 +181,7 @@ final class Release {
     return TreeNodes.parent(TreeNodes.leaf(key));
   }
 
-  /** Each owner syncs once for all questions of a page. If it has the same records, one question is enough. */
+  /** Each owner syncs once for many questions. If it has the same records, one question is enough. */
   private void confirm(TaskContext context) {
     var lacking = new TreeMap<NodeId, List<Key>>();
     var together = new Together(later -> send(lacking, later));
@@ -242,12 +244,22 @@ final class Release {
 
     private void ask(NodeId node, StoreStep step, TaskContext context, Consumer<StoreAnswer> heard) {
       waiting++;
+      window.whenFree(free -> send(node, step, free, heard), context);
+    }
+
+    /** A release that has ended sends nothing more. */
+    private boolean send(NodeId node, StoreStep step, TaskContext context, Consumer<StoreAnswer> heard) {
+      if (isOver) {
+        return false;
+      }
       context.ask(node, step, TIMEOUT_MILLIS, (answer, later) -> {
         if (!isOver) {
           heard.accept(answer);
         }
+        window.onAnswer(later);
         end(later);
       });
+      return true;
     }
 
     /** No further request follows. */

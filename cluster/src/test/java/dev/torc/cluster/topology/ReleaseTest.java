@@ -38,7 +38,8 @@ class ReleaseTest {
   private final StepLog context = new StepLog(node(9));
   private final List<StoreStep> steps = new ArrayList<>();
   private final Release release = new Release(new SlotRange(key(0).slot(), key(0).slot()), 0, store.trees(),
-      key -> key.database() == 1 ? 5 : 0, new ByteRate(100 << 20), later -> {});
+      key -> key.database() == 1 ? 5 : 0, new ByteRate(100 << 20), new StepWindow(), later -> {});
+  private int mostOpen;
 
   ReleaseTest() {
     context.follow(moved(new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow()));
@@ -79,6 +80,18 @@ class ReleaseTest {
     assertThat(store.records()).containsOnlyKeys(Key.of(1, key(0).bytes()));
   }
 
+  @Test
+  void aPageOfSmallRecordsHasALimitedNumberOfStepsOpen() {
+    var small = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1), Content.of(Bytes.of("v")));
+    release.begin(context);
+    for (int i = KEYS; i < 2_000; i++) {
+      perform(new StoreStep.Merge(key(i), small));
+    }
+    run();
+    assertThat(mostOpen).isEqualTo(StepWindow.MAX_OPEN);
+    assertThat(store.records()).isEmpty();
+  }
+
   private List<Key> confirmed() {
     return steps.stream().filter(StoreStep.Confirm.class::isInstance).map(it -> ((StoreStep.Confirm) it).key())
         .toList();
@@ -91,7 +104,9 @@ class ReleaseTest {
       if (release.awaitsPage()) {
         release.readPage(context);
       }
-      for (var asked : context.taken()) {
+      var open = context.taken();
+      mostOpen = Math.max(mostOpen, open.size());
+      for (var asked : open) {
         steps.add(asked.step());
         asked.then().on(switch (asked.step()) {
           case TreeStep.Compare compare -> new TreeAnswer.Compared(List.of());

@@ -23,7 +23,8 @@ import java.util.Optional;
 /**
  * The report of what each replica holds of a key, for an operator. Every live replica is asked. The report contains all
  * answers until the timeout. Nothing is merged or repaired. Of a large record, a replica only sends the version and the
- * number of siblings. The version does not cover the elements of a collection, so a second step asks for their checksum.
+ * number of siblings. The version does not cover the elements of a collection, so a second step asks for their
+ * checksum.
  */
 public final class ExplainCoordination extends Coordination {
   public static final int LARGE_BYTES = 1_024;
@@ -148,7 +149,8 @@ public final class ExplainCoordination extends Coordination {
     var copies = new ArrayList<Copy>(reports.length);
     for (int i = 0; i < reports.length; i++) {
       var one = reports[i];
-      boolean isInSync = one.version.isPresent() && one.error.isEmpty() && hasLatestRecord(one) && hasUsualElements(one);
+      boolean isInSync = one.version.isPresent() && one.error.isEmpty() && hasLatestRecord(one)
+          && hasUsualElements(one);
       copies.add(new Copy(replicas.nodes().get(i), isUp[i], one.version, one.record, isInSync, one.error));
     }
     finish(new Outcome.Explained(List.copyOf(copies)), context);

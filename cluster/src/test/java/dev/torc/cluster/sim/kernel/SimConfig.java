@@ -51,8 +51,8 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
   /** The limit of open operations at a node: those of clients, and those that they start in turn. */
   public static final int MOST_OPEN = 2 * MAX_OPEN;
   /**
-   * The limit of answers that a node waits for, from its store and its peers. A peer that gives a slot away asks for
-   * each of the 400 records of a page, and the network may duplicate that message.
+   * The limit of answers that a node waits for, from its store and its peers. A peer that gives slots away has up to
+   * 400 steps open, and the network may duplicate their message.
    */
   public static final int MOST_CALLS = 10 * MAX_OPEN + 2 * 400;
   /** The pages of the simulation are small. With the limit of a real node, its replicas would seldom send sums. */
