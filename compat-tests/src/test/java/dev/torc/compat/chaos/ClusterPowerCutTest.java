@@ -29,6 +29,8 @@ class ClusterPowerCutTest {
   private static final int WRITES = TestSize.of(300, 3_000);
   /** Its merge takes several pages of the log. */
   private static final String VALUE = "v".repeat(3 * Tear.PAGE_BYTES);
+  /** After this time, a periodic sync has probably saved a merge. The test then writes again. */
+  private static final Duration MERGE_WAIT = Duration.ofMillis(200);
 
   private static NetworkedCluster cluster;
   private static List<PowerSupply> machines;
@@ -93,11 +95,23 @@ class ClusterPowerCutTest {
     assertThat(ask("LRANGE", list, "0", "-1")).isEqualTo(acknowledged);
   }
 
+  /** A replica merges a batch some milliseconds after the reply, so the suspension waits for that. */
   private static boolean suspendAllWithUnsyncedWrites() throws IOException {
+    long deadline = System.nanoTime() + MERGE_WAIT.toNanos();
+    while (!allHaveUnsyncedWrites() && System.nanoTime() < deadline) {
+      Eventually.pass(Duration.ofMillis(5));
+    }
     IntStream.range(0, NODES).parallel().forEach(cluster::suspend);
+    if (allHaveUnsyncedWrites()) {
+      return true;
+    }
+    IntStream.range(0, NODES).forEach(node -> cluster.signal("CONT", node));
+    return false;
+  }
+
+  private static boolean allHaveUnsyncedWrites() throws IOException {
     for (var machine : machines) {
       if (machine.unsynced() < VALUE.length()) {
-        IntStream.range(0, NODES).forEach(node -> cluster.signal("CONT", node));
         return false;
       }
     }
