@@ -4,7 +4,9 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.Expired;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.protocol.Bytes;
@@ -23,6 +25,10 @@ import java.util.function.ToIntFunction;
  * <p>
  * The first live replica begins the request. The store reports a key again every few seconds until it is gone, and then
  * the other replicas begin one too. So this task may drop any key that it cannot handle now.
+ *
+ * <p>
+ * A node whose ledger hangs begins none. Its store would report the key forever, and the other ledgers would keep each
+ * failed batch until this node sends a watermark.
  */
 public final class CollectionExpiry implements BackgroundTask {
   /** So many requests are open at most, because clients wait behind them. The end of one begins the next. */
@@ -36,6 +42,9 @@ public final class CollectionExpiry implements BackgroundTask {
   private final ToIntFunction<Key> replicasOf;
   private final long timeoutMillis;
   private final TreeSet<Key> open = new TreeSet<>();
+  private boolean hasFailed;
+  private boolean isAskingLedger;
+  private boolean isLedgerSilent;
 
   /**
    * @param overdue the next key that the store has reported
@@ -55,6 +64,9 @@ public final class CollectionExpiry implements BackgroundTask {
 
   @Override
   public void onTick(TaskContext context) {
+    if ((hasFailed || isLedgerSilent) && !isAskingLedger) {
+      askLedger(context);
+    }
     while (open.size() < MOST_OPEN) {
       var next = overdue.get();
       if (next.isEmpty()) {
@@ -69,17 +81,28 @@ public final class CollectionExpiry implements BackgroundTask {
     }
   }
 
+  private void askLedger(TaskContext context) {
+    hasFailed = false;
+    isAskingLedger = true;
+    context.ask(context.self(), new BatchStep.AskWatermark(List.of()), timeoutMillis, (answer, later) -> {
+      isAskingLedger = false;
+      isLedgerSilent = answer instanceof StoreAnswer.Failed;
+    });
+  }
+
   /** After a failure the next request waits for a tick. */
   private void onEnded(Key key, Outcome outcome, TaskContext context) {
     open.remove(key);
     if (outcome instanceof Outcome.Executed executed) {
       results.accept(executed.reply());
       onTick(context);
+    } else {
+      hasFailed = true;
     }
   }
 
   private boolean isDueHere(Expired expired, TaskContext context) {
-    if (context.ring().isEmpty()) {
+    if (context.ring().isEmpty() || isLedgerSilent) {
       return false;
     }
     var owners = context.ring().preferenceList(expired.key().slot(), replicasOf.applyAsInt(expired.key())).owned()

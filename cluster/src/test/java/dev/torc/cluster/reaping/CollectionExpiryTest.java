@@ -10,7 +10,9 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.Expired;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.Upkeep;
@@ -66,7 +68,19 @@ class CollectionExpiryTest {
     assertThat(begun).hasSize(CollectionExpiry.MOST_OPEN);
     assertThat(node.onOutcome(begun.get(0).ticket(), executed(), NOW)).hasSize(1);
     assertThat(node.onOutcome(begun.get(1).ticket(), new Outcome.Uncertain("no answer"), NOW)).isEmpty();
-    assertThat(node.onTick(NOW)).hasSize(1);
+    assertThat(node.onTick(NOW)).filteredOn(Effect.Begin.class::isInstance).hasSize(1);
+  }
+
+  @Test
+  void aNodeWithoutAWatermarkBeginsNoneUntilItHasOneAgain() {
+    var node = node(0);
+    node.onOutcome(begun(node, 0, 1).getFirst().ticket(), new Outcome.Uncertain("no answer"), NOW);
+    answer(node, node.onTick(NOW), new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "no answer"));
+
+    overdue.add(new Expired(key(0), NOW.wallMillis()));
+    answer(node, node.onTick(NOW), new BatchAnswer.Watermark(0, List.of(), 0));
+    assertThat(overdue).isEmpty();
+    assertThat(begun(node, 0, 1)).hasSize(1);
   }
 
   /** Otherwise the waiting keys would keep the store from expiring strings. */
@@ -81,6 +95,11 @@ class CollectionExpiryTest {
   private List<Effect.Begin> begun(Upkeep node, long sinceMillis, int keys) {
     IntStream.range(0, keys).forEach(i -> overdue.add(new Expired(key(i), NOW.wallMillis() - sinceMillis)));
     return node.onTick(NOW).stream().map(Effect.Begin.class::cast).toList();
+  }
+
+  private static void answer(Upkeep node, List<Effect> effects, StoreAnswer answer) {
+    assertThat(effects).singleElement().isInstanceOf(Effect.Store.class);
+    node.onStored(new long[] {((Effect.Store) effects.getFirst()).ticket()}, List.of(answer), NOW);
   }
 
   private Upkeep node(int place) {
