@@ -5,6 +5,7 @@ import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -39,6 +40,9 @@ final class CommitCoordination extends Coordination {
 
   /** A shorter wait is within the resolution of the clock. */
   private static final long MIN_LATE_MILLIS = 2;
+
+  /** The lock of a far executor is recovered within so many round trips. */
+  private static final int FAR_VOTES = 3;
 
   private final Draft draft;
   private final BatchHeader header;
@@ -207,7 +211,7 @@ final class CommitCoordination extends Coordination {
     long tookMillis = tookMillis(context);
     // After a stall, the slow path is faster than the votes were.
     long nearMillis = Math.max(Voters.LAST_VOTE_MILLIS, Math.min(tookMillis, patienceMillis(context) / 3));
-    boolean isSplit = isSplit();
+    boolean isSplit = isSplit() && !hasTriedLong(context);
     if (isSplit && lateAtMillis > context.now().steadyMillis() + nearMillis) {
       lateAtMillis = NEVER;
     }
@@ -218,7 +222,14 @@ final class CommitCoordination extends Coordination {
   /** Whether majorities have voted, but differently. A new attempt among them ends before a far vote would arrive. */
   private boolean isSplit() {
     return !votes.conflicts.isEmpty() && votes.failure.isEmpty()
-        && draft.hasMajorities(node -> votes.wasAsked(node) && !votes.awaited().contains(node));
+        && draft.hasMajorities(votes::hasAnswered);
+  }
+
+  /** Whether new attempts have cost a request much more than the far vote. A near lock may never end. */
+  private boolean hasTriedLong(EventContext context) {
+    long farMillis = Voters.farMillis(votes.awaited(), context);
+    return draft.jobs.stream().map(Round.Done::id)
+        .anyMatch(it -> it.failures > Executor.QUICK_FAILURES && it.ageMillis(context) > FAR_VOTES * farMillis);
   }
 
   /** Whether all votes are expected before the slow path would end. */

@@ -180,7 +180,7 @@ public final class Executor {
     if (!hasAnchor(request.anchor()) && !sharesNoBatch) {
       return new RelayCoordination(request, target);
     }
-    var next = routes.handOver(request, context);
+    var next = Routes.givesBack(request, context) ? context.self() : routes.handOver(request, context);
     return next.equals(context.self())
         ? new Execution(request, this, target)
         : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, false, target);
@@ -199,6 +199,10 @@ public final class Executor {
     if (first != null) {
       execution.mayBeApplied = first.mayBeApplied || first.stage == Execution.Stage.IN_BATCH;
       first.answer(new Outcome.Uncertain("the request was sent again, it may be applied"), context);
+    }
+    if (first == null && Routes.givesBack(execution.request, context)) {
+      execution.answer(Routes.DECLINED, context);
+      return;
     }
     if (first == null && routes.sendsToAnchor(execution.request, execution.target(), context.now())) {
       execution.answer(new Outcome.Redirected(List.of(), execution.request.anchor()), context);

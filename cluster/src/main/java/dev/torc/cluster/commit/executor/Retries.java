@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.level.LevelCheck;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,7 +41,7 @@ final class Retries {
   private final Map<Key, Repair> repairs = new LinkedHashMap<>();
   private StaleCopies behind = StaleCopies.NONE;
 
-  private record Repair(long begunMillis, List<NodeId> replicas, Set<Execution> waiting) {}
+  private record Repair(long begunMillis, List<NodeId> replicas, Set<Execution> waiting, boolean isSecond) {}
 
   Retries(Executor executor, CopyCache cache, RandomGenerator random) {
     this.executor = executor;
@@ -58,24 +60,41 @@ final class Retries {
   /** A majority has agreed. An unfit replica that differs is left to its hints, because a repair loads the others. */
   void onPassed(Votes votes, EventContext context) {
     if (!votes.differing.isEmpty() && votes.differing.stream().anyMatch(node -> context.fitness(node).keepsUp())) {
-      repair(votes, false, context);
+      repair(votes, place -> RepairCoordination.participants(place, false, context), context);
     }
   }
 
-  private void repair(Votes votes, boolean withUnfit, EventContext context) {
-    for (var conflict : votes.conflicts) {
-      if (conflict.differs() && !repairs.containsKey(conflict.key()) && repairs.size() < MOST_REPAIRS) {
-        var replicas = RepairCoordination.participants(context.place(conflict.key()), withUnfit, context);
-        repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), replicas, new LinkedHashSet<>()));
-        context.open(new RepairCoordination(conflict.key(), replicas, context.config().maxTimeoutMillis(),
-            (equal, later) -> onRepaired(conflict.key())));
+  /** A repair that lacks a voter may wait for a dead replica instead. So one with that voter takes its place, once. */
+  private void repair(Votes votes, Function<Place, List<NodeId>> participants, EventContext context) {
+    for (var key : votes.conflicts.stream().filter(Conflict::differs).map(Conflict::key).toList()) {
+      var running = repairs.get(key);
+      var replicas = participants.apply(context.place(key));
+      boolean replaces = running != null && !running.isSecond
+          && replicas.stream().anyMatch(node -> votes.hasAnswered(node) && !running.replicas.contains(node));
+      if (replaces || (running == null && repairs.size() < MOST_REPAIRS)) {
+        var repair = new Repair(context.now().steadyMillis(), replicas,
+            replaces ? running.waiting : new LinkedHashSet<>(), replaces);
+        repairs.put(key, repair);
+        context.open(new RepairCoordination(key, replicas, context.config().maxTimeoutMillis(),
+            (equal, later) -> onRepaired(key, repair)));
       }
     }
   }
 
+  /**
+   * Requests wait for this repair. So it leaves out the replicas that have not voted, which may be far or dead. One of
+   * them may have been the source of the copy, if the votes keep lacking a yes.
+   */
+  private static List<NodeId> participants(Place place, Draft draft, Votes votes, EventContext context) {
+    boolean isFirst = draft.failures() < Executor.QUICK_FAILURES;
+    var all = RepairCoordination.participants(place, !isFirst, context);
+    var prompt = all.stream().filter(node -> node.equals(context.self()) || votes.hasAnswered(node)).toList();
+    return (isFirst || votes.holders() > 0) && place.hasMajority(prompt::contains) ? prompt : all;
+  }
+
   /** Nothing of the draft was applied by this attempt. */
   void onFailed(Draft draft, Votes votes, EventContext context) {
-    repair(votes, draft.failures() >= Executor.QUICK_FAILURES, context);
+    repair(votes, place -> participants(place, draft, votes, context), context);
     if (!votes.conflicts.isEmpty()) {
       // A vote names only some of the keys.
       draft.keys.stream().filter(KeyResult::isRemote).forEach(key -> cache.drop(key.key()));
@@ -231,13 +250,15 @@ final class Retries {
     }
   }
 
-  private void onRepaired(Key key) {
+  private void onRepaired(Key key, Repair repair) {
+    if (!repairs.remove(key, repair)) {
+      return;
+    }
     if (behind.keys().contains(key)) {
       behind = behind.afterRepair(key);
       cache.drop(key);
     }
-    var waiting = repairs.remove(key).waiting;
-    waiting.forEach(execution -> execution.awaitsRepair = false);
-    executor.repeat(waiting.stream().filter(it -> it.stage == Execution.Stage.PAUSED).toList());
+    repair.waiting.forEach(execution -> execution.awaitsRepair = false);
+    executor.repeat(repair.waiting.stream().filter(it -> it.stage == Execution.Stage.PAUSED).toList());
   }
 }

@@ -105,7 +105,11 @@ final class Votes {
   }
 
   boolean wasAsked(NodeId node) {
-    return awaited.contains(node) || yes.contains(node) || no.contains(node);
+    return awaited.contains(node) || hasAnswered(node);
+  }
+
+  boolean hasAnswered(NodeId node) {
+    return yes.contains(node) || no.contains(node);
   }
 
   /** Whether replicas have refused the batch for its times, and none for a fence. */

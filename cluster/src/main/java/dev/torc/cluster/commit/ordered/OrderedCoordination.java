@@ -99,6 +99,8 @@ public final class OrderedCoordination extends Coordination {
   private long sinceMillis;
   private Request.Sending sending = Request.Sending.FIRST;
   private final List<NodeId> passedOver = new ArrayList<>(0);
+  /** Whether an executor of its present anchor has taken it and failed. The next one then keeps it to the end. */
+  private boolean hasLostExecutor;
 
   // Of the last send.
   private int sends;
@@ -311,7 +313,7 @@ public final class OrderedCoordination extends Coordination {
     isNearby &= !sending.isAgain();
     long left = Math.min(leftMillis(context),
         (once == null ? untilMillis : deadlineMillis) - context.now().wallMillis());
-    mayBeGivenBack = !isLong && passedOver.isEmpty() && isAtMajority && !executor.equals(context.self());
+    mayBeGivenBack = !isLong && !hasLostExecutor && isAtMajority && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, isVoiding ? voidKeys() : keys,
         isVoiding ? Work.NOTHING : work, onlyReads, wantsVersions, anchor, isNearby ? Request.Sending.NEARBY : sending,
         Math.max(1, left - left / MARGIN_PARTS), !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0,
@@ -383,6 +385,11 @@ public final class OrderedCoordination extends Coordination {
 
   /** If the executor has cost the request time, later requests avoid it for a while. */
   private void passOver(Request.Sending next, EventContext context) {
+    hasLostExecutor = true;
+    avoidExecutor(next, context);
+  }
+
+  private void avoidExecutor(Request.Sending next, EventContext context) {
     if (context.now().steadyMillis() - sentMillis >= ExecutorWatch.SILENT_MILLIS
         + context.estimates().distanceMicros(executor) / 1_000 + context.estimates().slackMillis()) {
       context.estimates().onPassedOver(executor, context.now());
@@ -413,7 +420,8 @@ public final class OrderedCoordination extends Coordination {
   @Override
   public void onForwarded(Outcome outcome, EventContext context) {
     boolean mayPassOver = !executor.equals(context.self()) && hasTimeLeft(context);
-    wasGivenBack |= outcome instanceof Outcome.Uncertain || outcome instanceof Outcome.Refused;
+    wasGivenBack |= outcome instanceof Outcome.Uncertain
+        || (outcome instanceof Outcome.Refused && !outcome.equals(Routes.DECLINED));
     switch (outcome) {
       case Outcome.Executed it when isVoiding && it.reply().size() == 0 -> {
         isVoiding = false;
@@ -438,6 +446,7 @@ public final class OrderedCoordination extends Coordination {
       }
       case Outcome.LacksTime it -> prolong(it, context);
       case Outcome.Redirected it -> follow(it, context);
+      case Outcome.Refused it when it.equals(Routes.DECLINED) && mayPassOver -> avoidExecutor(sending, context);
       case Outcome.Refused it when it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK
           && mayPassOver ->
         passOver(sending, context);
@@ -480,6 +489,7 @@ public final class OrderedCoordination extends Coordination {
     if (redirected.keys().isEmpty()) {
       routes.useAnchors(context.now());
     }
+    hasLostExecutor &= anchor == redirected.anchor();
     anchor = redirected.anchor();
     isNearby = false;
     send(context);
@@ -521,6 +531,7 @@ public final class OrderedCoordination extends Coordination {
   private void inquire(EventContext context) {
     hasInquired = true;
     passedOver.clear();
+    hasLostExecutor = false;
     isVoiding = true;
     allowUpTo(timeoutMillis(context.config()) + inquiryMillis(context.config()), context.config());
     noteSending(Request.Sending.AGAIN);

@@ -271,15 +271,22 @@ public final class Routes {
   /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */
   public static boolean declines(Request.Execute request, EventContext context) {
     int anchor = request.anchor();
-    if (request.mayBeGivenBack() && lags(anchor, context)) {
+    if (lags(anchor, context)) {
       return true;
     }
-    ToIntFunction<NodeId> rank = node -> request.sending() == Request.Sending.NEARBY
+    // The third node of a detour passes the request on, so its remoteness does not count.
+    boolean onlyTroubles = request.sending() == Request.Sending.NEARBY || request.passing() == Request.Passing.ONCE;
+    ToIntFunction<NodeId> rank = node -> onlyTroubles
         ? context.fitness(node).unfitness()
         : reluctance(node, anchor, context);
     int own = rank.applyAsInt(context.self());
     return own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
         .anyMatch(node -> context.isLive(node) && rank.applyAsInt(node) < own);
+  }
+
+  /** Whether a request goes back because this node lags. An executor's event loop may know that before the others. */
+  public static boolean givesBack(Request.Execute request, EventContext context) {
+    return request.mayBeGivenBack() && lags(request.anchor(), context);
   }
 
   /** @param isQueued whether the request, which runs here, has found a queue */

@@ -1,0 +1,148 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.commit.route.Routes;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** An ordered request gets past one sick replica, also if the other two are far apart or unfit. */
+class StuckRequestTest {
+  private static final Fitness REMOTE = Fitness.FIT.withRemoteness(3);
+
+  private final Schedule schedule = new Schedule().begin(3, false, "a").withQuickDisks();
+  private final int[] nodes = schedule.replicas("a");
+
+  @AfterEach
+  void noInvariantIsBroken() {
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+  }
+
+  @Test
+  void aFarVoteIsAwaitedIfANearLockNeverEnds() {
+    makeFar(nodes[2], 100);
+    schedule.hold(StoreStep.class, nodes[0], nodes[1], nodes[2]);
+    schedule.sendAlone(nodes[0], "INCR a");
+    schedule.pass(50);
+    publish(nodes[0], Fitness.of(Fitness.Trouble.LINK_FAILING));
+
+    var sent = schedule.send(nodes[1], "INCR a");
+    schedule.pass(1_000);
+    assertThat(sent.isAnswered()).isTrue();
+    assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void aRepairWithADeadReplicaGivesWayToOneWithAnUnfitVoter() {
+    schedule.hold(StoreStep.class, nodes[0], nodes[2]);
+    assertThat(schedule.send(nodes[0], "RPUSH a x").reply()).isEqualTo(":1");
+    schedule.pass(20);
+    publish(nodes[2], Fitness.of(Fitness.Trouble.AWAITING_HINTS));
+    publish(nodes[0], REMOTE);
+    schedule.cluster.node(nodes[0]).pause();
+
+    var sent = schedule.send(nodes[1], "RPUSH a y");
+    schedule.pass(500);
+    assertThat(sent.isAnswered()).isTrue();
+    assertThat(sent.reply()).isEqualTo(":2");
+  }
+
+  @Test
+  void aRepairDoesNotWaitForAFarReplica() {
+    makeFar(nodes[2], 300);
+    var votes = schedule.hold(BatchStep.Prepare.class, nodes[0]);
+    var sent = schedule.send(nodes[0], "INCR a");
+    votes.awaitOne();
+    schedule.set(nodes[1], "a", "5").outcome();
+    var looks = schedule.watch((node, effect) -> isFor(nodes[2], effect)
+        && SimNode.stepOf(effect).filter(StoreStep.Look.class::isInstance).isPresent());
+    votes.release();
+
+    assertThat(sent.reply()).isEqualTo(":6");
+    assertThat(schedule.count(Effect.Event.BATCH_ABORTED_DIFFERING)).isPositive();
+    assertThat(looks).isEmpty();
+  }
+
+  @Test
+  void aRemoteThirdNodePassesADetourOn() {
+    var forwards = forwardsTo(nodes[0]);
+    schedule.send(nodes[1], "GET a", "INCR a").reply();
+    publish(nodes[2], REMOTE);
+    var first = forwarded(forwards.getFirst());
+    forwards.clear();
+
+    schedule.cluster.node(nodes[1]).perform(new Effect.Send(schedule.cluster.node(nodes[2]).id(),
+        new PeerMessage.Forward(first.id(), first.deadlineMillis(), first.hlc(), request(first).passedOn(1_000))));
+    schedule.pass(20);
+    assertThat(forwards).extracting(it -> request(forwarded(it)).passing()).containsExactly(Request.Passing.TWICE);
+  }
+
+  @Test
+  void theExecutorAfterOneThatHasDeclinedMayGiveTheRequestBack() {
+    var first = schedule.cluster.node(nodes[0]);
+    first.coordinators().forEach(loop -> loop.onFitness(first.id(), REMOTE));
+    var forwards = forwardsTo(nodes[1]);
+
+    assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":1");
+    assertThat(forwards).extracting(it -> request(forwarded(it))).singleElement()
+        .matches(it -> it.mayBeGivenBack() && it.passing() == Request.Passing.ALLOWED);
+  }
+
+  @Test
+  void aNodeThatLagsDeclinesARequestWhichItCouldNotGiveBackLater() {
+    makeFar(nodes[0], 300);
+    publish(nodes[0], Fitness.FIT);
+    var forwards = forwardsTo(nodes[0]);
+    var declined = schedule.watch((node, effect) -> effect instanceof Effect.Answer it
+        && it.message() instanceof PeerMessage.Forwarded answer && answer.outcome().equals(Routes.DECLINED));
+    var increment = SimPrograms.request("INCR a");
+    schedule.useAnchors(nodes[1]);
+
+    assertThat(schedule.send(nodes[1], new Request.Ordered(increment.keys(), increment.program(),
+        ChosenLevels.MAJORITY.withWrite(Level.ALL), 0, false, false)).reply()).isEqualTo(":1");
+    assertThat(request(forwarded(forwards.getFirst())).mayBeGivenBack()).isFalse();
+    assertThat(declined).isNotEmpty();
+  }
+
+  private void makeFar(int far, long roundTripMillis) {
+    for (int node : nodes) {
+      if (node != far) {
+        schedule.cluster.network().setDistance(far, node, roundTripMillis, 0);
+      }
+    }
+    schedule.pass(10_000);
+  }
+
+  private void publish(int of, Fitness fitness) {
+    var id = schedule.cluster.node(of).id();
+    schedule.cluster.nodes().forEach(node -> node.coordinators().forEach(loop -> loop.onFitness(id, fitness)));
+  }
+
+  private List<Effect> forwardsTo(int to) {
+    return schedule
+        .watch((node, effect) -> isFor(to, effect) && ((Effect.Send) effect).message() instanceof PeerMessage.Forward);
+  }
+
+  private boolean isFor(int to, Effect effect) {
+    return effect instanceof Effect.Send send && schedule.cluster.indexOf(send.to()) == to;
+  }
+
+  private static PeerMessage.Forward forwarded(Effect send) {
+    return (PeerMessage.Forward) ((Effect.Send) send).message();
+  }
+
+  private static Request.Execute request(PeerMessage.Forward forward) {
+    return (Request.Execute) forward.request();
+  }
+}
