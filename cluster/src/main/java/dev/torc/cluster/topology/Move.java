@@ -80,6 +80,10 @@ public final class Move implements TopologyChange {
       return Optional.of(present.withMembers(present.members().stream()
           .map(member -> hasReturned(member) ? member.as(Standing.OUT) : member).toList()));
     }
+    if (present.members().stream().anyMatch(member -> member.isDead() && progress.isUp(member.id()))) {
+      // It will answer or go down.
+      return Optional.empty();
+    }
     target = wanted.apply(present);
     if (epoch != present.epoch() || !counts.equals(progress.counts())) {
       epoch = present.epoch();
@@ -100,9 +104,9 @@ public final class Move implements TopologyChange {
     return moved == present ? Optional.empty() : Optional.of(moved);
   }
 
-  /** A member that was declared dead is up. It may have the only copy of a write, so it leaves as any other node. */
+  /** A member that was declared dead answers. It may have the only copy of a write, so it leaves like any node. */
   private boolean hasReturned(TopologyMember member) {
-    return member.isDead() && progress.isUp(member.id());
+    return member.isDead() && progress.hasReturned(member.id());
   }
 
   private Rest rest(Topology present) {

@@ -42,6 +42,7 @@ public final class MoveWatch implements BackgroundTask {
   private final Consumer<Progress> listener;
   private final TreeMap<Integer, Watched> moving = new TreeMap<>();
   private final TreeSet<NodeId> empty = new TreeSet<>();
+  private final TreeSet<NodeId> returned = new TreeSet<>();
   /** Since when the live members have been up without a break. */
   private final TreeMap<NodeId, Long> upSince = new TreeMap<>();
   /** When each new owner has last got on. A node copies its slots in turn, so most of them only wait. */
@@ -112,6 +113,7 @@ public final class MoveWatch implements BackgroundTask {
     // The awaited nodes depend on the data centres of the members, which may change during a move.
     moving.values().forEach(watched -> watched.factors = List.of());
     empty.clear();
+    returned.clear();
     nextLookMillis = 0;
     nextWideLookMillis = 0;
   }
@@ -147,6 +149,8 @@ public final class MoveWatch implements BackgroundTask {
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))
         .forEach(node -> askIfEmpty(node, topology, context));
+    topology.members().stream().filter(TopologyMember::isDead).map(TopologyMember::id).filter(context::isLive)
+        .forEach(node -> askIfReturned(node, context));
     listener.accept(progress(topology, factors, unready > 0, context));
   }
 
@@ -223,6 +227,14 @@ public final class MoveWatch implements BackgroundTask {
     }
   }
 
+  private void askIfReturned(NodeId node, TaskContext context) {
+    context.ask(node, new HintStep.CountKept(), TIMEOUT_MILLIS, (answer, later) -> {
+      if (!(answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.LOST)) {
+        returned.add(node);
+      }
+    });
+  }
+
   private Progress progress(Topology topology, List<Integer> factors, boolean isCopying, TaskContext context) {
     long now = context.now().steadyMillis();
     var live = new TreeSet<NodeId>();
@@ -241,12 +253,13 @@ public final class MoveWatch implements BackgroundTask {
         stuck.put(slot, watched.since);
       }
     });
-    return new Seen(live, known, ready, stuck, new TreeSet<>(empty), isCopying,
+    return new Seen(live, known, new TreeSet<>(returned), ready, stuck, new TreeSet<>(empty), isCopying,
         isCopying ? slotsAtOnce : slotsAfterReady(now), List.copyOf(factors));
   }
 
   /** One look. It does not change any more, so another thread may use it. */
-  private record Seen(TreeSet<NodeId> live, TreeSet<NodeId> known, TreeMap<Integer, Ready> ready,
+  private record Seen(TreeSet<NodeId> live, TreeSet<NodeId> known, TreeSet<NodeId> returned,
+      TreeMap<Integer, Ready> ready,
       TreeMap<Integer, Long> stuck, TreeSet<NodeId> empty, boolean isCopying, int slotsAtOnce,
       List<Integer> counts) implements Progress {
     private record Ready(long since, List<NodeId> nodes) {}
@@ -259,6 +272,11 @@ public final class MoveWatch implements BackgroundTask {
     @Override
     public boolean isUpForAll(NodeId node) {
       return known.contains(node);
+    }
+
+    @Override
+    public boolean hasReturned(NodeId node) {
+      return live.contains(node) && returned.contains(node);
     }
 
     @Override

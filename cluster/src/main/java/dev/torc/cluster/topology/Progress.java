@@ -12,6 +12,11 @@ public interface Progress {
     return isUp(node);
   }
 
+  /** Whether a node that is declared dead has answered since then. One that has just stopped may still count as up. */
+  default boolean hasReturned(NodeId node) {
+    return isUp(node);
+  }
+
   /** Whether the node has all that the owners of the slot held in that epoch. */
   boolean isReady(NodeId node, int slot, long sinceEpoch);
 

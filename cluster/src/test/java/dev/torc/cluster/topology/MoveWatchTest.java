@@ -190,6 +190,20 @@ class MoveWatchTest {
   }
 
   @Test
+  void aDeadMemberThatStillCountsAsUpLeavesOnlyAfterItHasAnswered() {
+    var dead = new OperatorChange.Stand(node(4), Standing.DEAD).on(cluster(4, 3)).orElseThrow();
+    begin(dead);
+    context.answer(it -> new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "no answer"));
+    look(100);
+    assertThat(new Move(progress, Topology::owners).on(dead)).isEmpty();
+
+    context.answer(it -> new HintAnswer.Tally(List.of(), HintAnswer.Tally.NONE, List.of(), 0));
+    look(100);
+    assertThat(new Move(progress, Topology::owners).on(dead).flatMap(next -> next.member(node(4))))
+        .hasValueSatisfying(member -> assertThat(member.standing()).isEqualTo(Standing.OUT));
+  }
+
+  @Test
   void aBatchThatTakesLittleTimeIsFollowedByALargerOneAndASlowOneByASmaller() {
     begin(JOINING);
     assertThat(progress.slotsAtOnce()).isEqualTo(MoveWatch.FIRST_SLOTS);
