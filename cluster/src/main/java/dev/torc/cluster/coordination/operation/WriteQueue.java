@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination.operation;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.time.ByteTime;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,7 +17,10 @@ import java.util.function.Predicate;
  */
 public abstract class WriteQueue extends CompositeCoordination {
   public record Waiting(Request.Write write, ReplyTarget target, long sinceMillis) {
-    /** A short wait leaves the write as it is, so that a replica may still combine it with others. */
+    /**
+     * A short wait leaves the write as it is, so that a replica may still combine it with others. A strong write gets
+     * no timeout either, because an ordered request with one loses its further time.
+     */
     public Request.Write within(Request.Write performed, EventContext context) {
       long waited = context.now().steadyMillis() - sinceMillis;
       long own = write.terms().timeoutMillis();
@@ -24,7 +28,7 @@ public abstract class WriteQueue extends CompositeCoordination {
           ? own
           : context.config().timeoutMillis()
               + Math.max(ByteTime.millis(performed.valueBytes()), Slowness.extraMillis(write.key(), context));
-      return waited < context.config().speculateAfterMillis()
+      return waited < context.config().speculateAfterMillis() || (own == 0 && Level.STRONG.equals(write.level()))
           ? performed
           : performed.within(Math.max(1, millis - waited));
     }

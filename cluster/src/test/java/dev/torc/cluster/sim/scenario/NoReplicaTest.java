@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -90,6 +91,22 @@ class NoReplicaTest {
     assertThat(last.outcome()).isInstanceOf(Outcome.Written.class);
     assertThat(earlier).containsExactly("+OK", "+OK");
     assertThat(call("GET a")).containsExactly("$1 3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 300})
+  void aStrongWriteHasTheTimeOfAnOrderedRequestAlsoAfterAWait(int waitMillis) {
+    var dots = schedule.hold(LendStep.class, other);
+    schedule.pipe(schedule.connect(other), "SET a 1");
+    dots.awaitOne();
+    var votes = schedule.hold((node, it) -> SimNode.stepOf(it).filter(BatchStep.Prepare.class::isInstance).isPresent());
+    var strong = schedule.send(other, Asked.write(Schedule.key("a"), Content.of(Bytes.of("2")), Level.STRONG));
+    schedule.pass(waitMillis);
+    dots.release();
+    schedule.pass(schedule.cluster.coordinatorConfig().timeoutMillis() - waitMillis);
+    votes.release();
+    assertThat(strong.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(call("GET a")).containsExactly("$1 2");
   }
 
   @Test
