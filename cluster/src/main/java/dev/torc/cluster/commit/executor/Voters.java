@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Which replicas vote on the batches of an executor, and which votes are worth waiting for.
@@ -54,12 +55,17 @@ final class Voters {
 
   /**
    * A ledger that lacks the watermarks of a majority is the one that is cut off. It may also hold locks that it cannot
-   * recover, so a batch that keeps failing does not depend on any such report.
+   * recover, so a batch that keeps failing does not depend on the reports of a minority.
    */
   private boolean isUnsettled(NodeId node, List<NodeId> voters, Draft draft) {
-    return !unsettled.isEmpty() && draft.failures() <= Executor.QUICK_FAILURES
-        && voters.stream().map(voter -> unsettled.getOrDefault(voter, List.of()))
-            .anyMatch(lacked -> lacked.contains(node) && !draft.hasMajorities(lacked::contains));
+    if (unsettled.isEmpty()) {
+      return false;
+    }
+    Predicate<NodeId> reports = voter -> unsettled.get(voter) instanceof List<NodeId> lacked && lacked.contains(node)
+        && !draft.hasMajorities(lacked::contains) && voters.contains(voter);
+    return draft.failures() <= Executor.QUICK_FAILURES
+        ? voters.stream().anyMatch(reports)
+        : draft.hasMajorities(reports);
   }
 
   void onYes(NodeId voter, BatchAnswer.Yes yes) {

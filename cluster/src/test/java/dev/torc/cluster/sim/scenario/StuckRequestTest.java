@@ -115,6 +115,24 @@ class StuckRequestTest {
     assertThat(declined).isNotEmpty();
   }
 
+  /** The other ledgers would keep each of these batches until the hung one answers. */
+  @Test
+  void aBatchThatKeepsFailingLeavesOutAVoterThatAMajorityHasNamed() {
+    schedule.cluster.node(nodes[2]).disk().take(Integer.MAX_VALUE);
+    schedule.sendAlone(nodes[0], "INCR a").reply();
+    schedule.pass(4 * schedule.timeoutMillis);
+    schedule.sendAlone(nodes[0], "INCR a").reply();
+    var prepares = schedule.watch((node, effect) -> isFor(nodes[2], effect)
+        && SimNode.stepOf(effect).filter(BatchStep.Prepare.class::isInstance).isPresent());
+    var other = schedule.cluster.node(nodes[1]);
+    var claim = new BatchStep.Claim(1, 1, 1, List.of(Schedule.key("a")), 300);
+    other.perform(new Effect.Store(0, claim, false));
+
+    assertThat(schedule.sendAlone(nodes[0], "INCR a").reply()).isEqualTo(":3");
+    assertThat(schedule.count(Effect.Event.BATCH_ABORTED_LOCKED)).isGreaterThan(3);
+    assertThat(prepares).isEmpty();
+  }
+
   private void makeFar(int far, long roundTripMillis) {
     for (int node : nodes) {
       if (node != far) {
