@@ -363,7 +363,7 @@ final class Execution extends CompositeCoordination {
         && ((isOverdue(context) && !Slowness.delaysEachExecutor(keys, context))
             || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
             || (failures > 0 && Routes.lags(request.anchor(), context)))) {
-      refuse(UNANSWERED, context);
+      giveBack(context);
     } else if (ageMillis(context) >= timeoutMillis && (request.mayTakeLonger() || isProlonged())
         && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);
@@ -372,6 +372,15 @@ final class Execution extends CompositeCoordination {
       // Its batch might outlast its deadline. No batch of this executor has it, so it can still get a later one.
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     }
+  }
+
+  /** Whether this node has begun to lag while the request waited. A batch of it would hold up the next executor. */
+  boolean hasWaitedForLag(EventContext context) {
+    return ageMillis(context) > ExecutorWatch.SILENT_MILLIS / 2 && Routes.givesBack(request, context);
+  }
+
+  void giveBack(EventContext context) {
+    refuse(UNANSWERED, context);
   }
 
   /**

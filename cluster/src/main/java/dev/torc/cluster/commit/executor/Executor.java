@@ -337,6 +337,7 @@ public final class Executor {
     var left = new ArrayDeque<Execution>();
     var reserved = new LinkedHashSet<Key>();
     var fetchedFor = new LinkedHashSet<Key>();
+    var givenBack = new ArrayList<Execution>(0);
     for (var execution : waiting) {
       if (execution.stage == Execution.Stage.ANSWERED || execution.endsAtMillis() <= context.now().steadyMillis()) {
         continue;
@@ -350,6 +351,8 @@ public final class Executor {
           || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
         left.add(execution);
         reserved.addAll(keys);
+      } else if (execution.hasWaitedForLag(context)) {
+        givenBack.add(execution);
       } else {
         jobs.add(execution.job());
         reserved.addAll(execution.runsAlone ? keys : List.of());
@@ -357,6 +360,7 @@ public final class Executor {
       }
     }
     waiting = left;
+    givenBack.forEach(it -> it.giveBack(context));
     return jobs;
   }
 

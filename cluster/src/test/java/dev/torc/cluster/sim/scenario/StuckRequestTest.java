@@ -14,6 +14,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -113,6 +114,24 @@ class StuckRequestTest {
         ChosenLevels.MAJORITY.withWrite(Level.ALL), 0, false, false)).reply()).isEqualTo(":1");
     assertThat(request(forwarded(forwards.getFirst())).mayBeGivenBack()).isFalse();
     assertThat(declined).isNotEmpty();
+  }
+
+  /** Its lock would hold up the next executor. The request has arrived before the node has noticed its delay. */
+  @Test
+  void aNodeThatLagsBeginsNoBatchForAWaitingRequest() {
+    var first = schedule.hold(BatchStep.Prepare.class, nodes[0], nodes[1], nodes[2]);
+    var earlier = schedule.send(nodes[1], "INCR a");
+    first.awaitOne();
+    var later = schedule.send(nodes[1], "INCR a");
+    schedule.pass(10);
+    Stream.of(nodes[1], nodes[2]).forEach(node -> schedule.cluster.network().setDistance(nodes[0], node, 300, 0));
+    first.release();
+    var prepares = schedule.watch((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Send
+        && SimNode.stepOf(effect).filter(BatchStep.Prepare.class::isInstance).isPresent());
+
+    assertThat(List.of(earlier.reply(), later.reply())).containsExactlyInAnyOrder(":1", ":2");
+    schedule.pass(1_000);
+    assertThat(prepares).isEmpty();
   }
 
   /** The other ledgers would keep each of these batches until the hung one answers. */
