@@ -1,5 +1,6 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
@@ -233,6 +234,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
           });
     }
     return answers;
+  }
+
+  /** Slots without keys never catch up. So a new disk that holds only such slots would never claim them. */
+  public Disk withSlotsWithoutKeys(Disk own) {
+    return own.claimed().isEmpty() ? own.claiming(slots.unconcerned()) : own;
   }
 
   @Override

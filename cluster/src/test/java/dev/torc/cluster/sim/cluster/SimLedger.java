@@ -257,7 +257,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
 
   @Override
   public Disk disk() {
-    return cluster.mutant().inLedger(node.directory().report().own());
+    return cluster.mutant().inLedger(disk.store().withSlotsWithoutKeys(node.directory().report().own()));
   }
 
   @Override
