@@ -15,7 +15,7 @@ import dev.torc.protocol.command.option.Level;
 /**
  * Makes a plain {@code SET} or {@code DEL} again, because a replica held a collection that this node's store had not
  * seen. A collection stays beside a write that has not seen its last element. So a quorum is read first, and the second
- * write supersedes what it held. Elements that are added meanwhile stay. There is no third write.
+ * write supersedes what it held. Elements that are added meanwhile stay. They cause no third write.
  *
  * <p>
  * A value is visible beside the collection. So a batch may read and replace it, and a second plain write would apply it
@@ -104,6 +104,6 @@ final class CoverCoordination extends CompositeCoordination {
   private void writeAgain(EventContext context) {
     var seen = Causality.after(Context.of(held.version())).until(write.causality().untilMillis());
     var again = new Request.Write(write.key(), held.superseding(write.content()), false, seen, write.terms());
-    context.open(new WriteCoordination(again, new ReplyTarget.Part(this, WRITE), context));
+    context.open(WriteCoordination.ofCover(write, again, new ReplyTarget.Part(this, WRITE), context));
   }
 }

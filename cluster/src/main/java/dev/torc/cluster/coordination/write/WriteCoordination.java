@@ -110,6 +110,9 @@ public final class WriteCoordination extends Coordination {
   /** Whether the record goes to other owners than those of the beginning. */
   private boolean hasMoved;
 
+  /** Whether it is made for a plain {@code SET}, although it has a context. */
+  private boolean coversForSet;
+
   /** Whether the own store has not seen the record. */
   private boolean isLent;
   /** Null unless its lender has yet to acknowledge the record. */
@@ -150,6 +153,14 @@ public final class WriteCoordination extends Coordination {
     made.before = stamped.before();
     made.writtenContext = made.contextAfter(stamped);
     announce(stamped, context);
+    return made;
+  }
+
+  /** The second write of a {@link CoverCoordination}. It may be made again where the first one may. */
+  static WriteCoordination ofCover(Request.Write first, Request.Write second, ReplyTarget target,
+      EventContext context) {
+    var made = new WriteCoordination(second, target, context);
+    made.coversForSet = first.onlySets();
     return made;
   }
 
@@ -447,7 +458,7 @@ public final class WriteCoordination extends Coordination {
     } else if (hasBatch || isOnly || latest.rank() > before.rank()
         || place.isOvertaken(write.level(), replication.holders())) {
       replicate(present, context);
-    } else if (place.isLast() && write.onlySets() && racing.mayRepeatIn(present)) {
+    } else if (place.isLast() && (write.onlySets() || coversForSet) && racing.mayRepeatIn(present)) {
       put(newPut(context).above(racing), context);
     } else {
       phase = Phase.REPLACED;

@@ -114,6 +114,22 @@ class WriteTranscriptTest extends Transcript {
             .above(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7, StoreStep.Hidden.Despite.STRINGS))));
   }
 
+  /** That write has a context, but its client has sent none. */
+  @Test
+  void theWriteThatCoversACollectionIsMadeAgainLikeAPlainOne() {
+    var second = then(MINE, "v", 9, HLC + 1);
+    ask(plainWrite());
+    stores(1, stored(MINE));
+    answers(2, new StoreAnswer.Merged(new Before(HLC - 1, 8, true, true)));
+    stores(6, held(MINE));
+    answers(7, held(MINE));
+    stores(9, stored(second));
+    answers(10, merged(HLC + 7));
+    var hidden = new StoreStep.Hidden(new Dot(9, HLC + 1), HLC + 7, StoreStep.Hidden.Despite.STRINGS);
+    says(stores(12, held(then(second, "w", 9, HLC + 2))),
+        store(13, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC + 1).above(hidden)));
+  }
+
   @Test
   void aPlainWriteIsNotMadeAgainIfABatchMayHaveConsumedIt() {
     hidePlainWrite();
