@@ -12,7 +12,7 @@ public interface Progress {
     return isUp(node);
   }
 
-  /** Whether a node that is declared dead has answered since then. One that has just stopped may still count as up. */
+  /** Whether a node that is declared dead has answered after that. One that has just stopped may still count as up. */
   default boolean hasReturned(NodeId node) {
     return isUp(node);
   }
