@@ -233,12 +233,18 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * @param rank 0 if there was none
    * @param isUnseen whether there was a collection or a count that the write does not delete, because its coordinator
    *   had not seen it. Then the write is made again
+   * @param batchHlc the time of its dot if a batch has written it, otherwise 0. A batch inherits a rank. So only this
+   *   time shows which of two replicas with equal ranks is ahead
    */
-  record Before(long rank, long actor, boolean isLive, boolean isUnseen) {
+  record Before(long rank, long actor, boolean isLive, boolean isUnseen, long batchHlc) {
     public static final Before NOTHING = new Before(0, 0, false);
 
     public Before(long rank, long actor, boolean isLive) {
       this(rank, actor, isLive, false);
+    }
+
+    public Before(long rank, long actor, boolean isLive, boolean isUnseen) {
+      this(rank, actor, isLive, isUnseen, 0);
     }
 
     static Before of(StoredRecord record, long wallMillis) {
@@ -256,7 +262,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
       }
       var latest = record.ranked().getLast();
       return new Before(latest.rank(), latest.dot().actor(), record.isLive(wallMillis),
-          hasUnseen(record, incoming));
+          hasUnseen(record, incoming), latest.dot().actor() == Dot.BATCHES ? latest.dot().hlc() : 0);
     }
 
     /** A write that a batch may have read is not made again. */
@@ -287,11 +293,13 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
     public Before or(Before other) {
       var later = new Dot(actor, rank).compareTo(new Dot(other.actor, other.rank)) >= 0 ? this : other;
-      return later.orUnseen(isUnseen || other.isUnseen);
+      var ofLaterBatch = batchHlc > other.batchHlc ? this : other;
+      var newest = rank == other.rank && batchHlc != other.batchHlc ? ofLaterBatch : later;
+      return new Before(later.rank, later.actor, newest.isLive, isUnseen || other.isUnseen, newest.batchHlc);
     }
 
     public Before orUnseen(boolean isAlsoUnseen) {
-      return isAlsoUnseen ? new Before(rank, actor, isLive, true) : this;
+      return isAlsoUnseen ? new Before(rank, actor, isLive, true, batchHlc) : this;
     }
   }
 }

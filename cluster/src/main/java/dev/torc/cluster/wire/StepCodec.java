@@ -2,6 +2,7 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.BatchAnswer;
@@ -119,6 +120,7 @@ final class StepCodec {
   private static final int UNSEEN = 2;
   /** The record with the counts follows. */
   private static final int WITH_COUNTS = 4;
+  private static final int WITH_BATCH_HLC = 8;
 
   private StepCodec() {}
 
@@ -343,8 +345,12 @@ final class StepCodec {
 
   private static void writeMerged(StoreAnswer.Merged merged, ByteWriter out) {
     var before = merged.before();
+    boolean hasBatchHlc = before.batchHlc() != 0 && out.format() > Format.FIFTH;
     out.i64(before.rank()).i64(before.actor()).u8((before.isLive() ? LIVE : 0) | (before.isUnseen() ? UNSEEN : 0)
-        | (merged.counts().isEmpty() ? 0 : WITH_COUNTS));
+        | (merged.counts().isEmpty() ? 0 : WITH_COUNTS) | (hasBatchHlc ? WITH_BATCH_HLC : 0));
+    if (hasBatchHlc) {
+      out.i64(before.batchHlc());
+    }
     if (!merged.counts().isEmpty()) {
       RecordCodec.write(merged.counts(), out);
     }
@@ -354,10 +360,11 @@ final class StepCodec {
     long hlc = in.i64();
     long actor = in.i64();
     int flags = in.u8();
-    if ((flags & ~(LIVE | UNSEEN | WITH_COUNTS)) != 0) {
+    if ((flags & ~(LIVE | UNSEEN | WITH_COUNTS | WITH_BATCH_HLC)) != 0) {
       throw new MalformedException("flags of " + flags);
     }
-    return new StoreAnswer.Merged(new Before(hlc, actor, (flags & LIVE) != 0, (flags & UNSEEN) != 0),
+    long batchHlc = (flags & WITH_BATCH_HLC) != 0 ? in.i64() : 0;
+    return new StoreAnswer.Merged(new Before(hlc, actor, (flags & LIVE) != 0, (flags & UNSEEN) != 0, batchHlc),
         (flags & WITH_COUNTS) != 0 ? RecordCodec.read(in) : StoredRecord.EMPTY);
   }
 

@@ -241,7 +241,7 @@ final class ArbitraryMessage {
               random.nextInt(1 << 30), list(() -> new Element(bytes(), storedRecord())), place(), ids()));
       case 1 -> new StoreAnswer.HeldVersion(storedRecord().version(), random.nextInt(200));
       case 2 -> new StoreAnswer.Merged(
-          new StoreAnswer.Before(number(), number(), random.nextBoolean(), random.nextBoolean()), counter());
+          new StoreAnswer.Before(number(), number(), random.nextBoolean(), random.nextBoolean(), number()), counter());
       case 3 -> new StoreAnswer.Page(list(this::key), point());
       case 4 -> new StoreAnswer.Counted(number());
       case 5 -> new StoreAnswer.Confirmed(random.nextBoolean());

@@ -84,6 +84,17 @@ class PeerCodecTest {
   }
 
   @Test
+  void aNodeOfFormatFiveIsNotToldTheTimeOfABatch() {
+    assertThat(PeerCodec.encode(mergedAfterBatch(7), Format.FIFTH))
+        .isEqualTo(PeerCodec.encode(mergedAfterBatch(0), Format.FIFTH));
+  }
+
+  private static PeerMessage mergedAfterBatch(long hlc) {
+    return new PeerMessage.Performed(1, 2,
+        new StoreAnswer.Merged(new StoreAnswer.Before(5, Dot.BATCHES, true, false, hlc)));
+  }
+
+  @Test
   void loansTravel() {
     var record = new ArbitraryMessage(new SplittableRandom(1)).storedRecord();
     var parts = List.<PeerMessage.Single>of(new PeerMessage.Perform(1, 2, 3, new LendStep(KEY, 4)),
