@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination.write;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.WriteOrder;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -11,6 +12,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
+import java.util.Optional;
 
 /**
  * Makes a plain {@code SET} or {@code DEL} again, because a replica held a collection that this node's store had not
@@ -21,6 +23,10 @@ import dev.torc.protocol.command.option.Level;
  * A value is visible beside the collection. So a batch may read and replace it, and a second plain write would apply it
  * twice. If batches write the key, the second write is a compare-and-swap instead. It changes nothing after such a
  * batch.
+ *
+ * <p>
+ * A later {@code SET} of this coordinator may follow in the same pipeline, and a second write would replace it. It
+ * replaces the collection itself. So the first one only waits until it is done.
  */
 final class CoverCoordination extends CompositeCoordination {
   private static final int READ = 0;
@@ -31,18 +37,22 @@ final class CoverCoordination extends CompositeCoordination {
 
   private final Request.Write write;
   private final Outcome.Written first;
+  private final WriteOrder.Place place;
   private boolean onlySwaps;
   private StoredRecord held;
 
   /**
    * @param write with the time that is left
    * @param first the write that has left the collection
+   * @param place the place of that write, which this operation leaves
    * @param onlySwaps whether that write is above all earlier ones, so that no plain write may follow
    */
-  CoverCoordination(Request.Write write, Outcome.Written first, boolean onlySwaps, ReplyTarget target) {
+  CoverCoordination(Request.Write write, Outcome.Written first, WriteOrder.Place place, boolean onlySwaps,
+      ReplyTarget target) {
     super(target, write.terms().timeoutMillis());
     this.write = write;
     this.first = first;
+    this.place = place;
     this.onlySwaps = onlySwaps;
   }
 
@@ -66,19 +76,41 @@ final class CoverCoordination extends CompositeCoordination {
           finish(UNCOVERED, context);
         }
       }
-      case Outcome.Swapped swapped -> finish(swapped.isDone()
+      case Outcome.Swapped swapped -> finishAs(swapped.isDone()
           ? new Outcome.Written(swapped.context().version().greatest(), first.existed(), swapped.context(),
               first.replicas())
           : first, context);
       case Outcome.Refused refused when part == SWAP && refused.reason() == Outcome.Reason.WRONG_TYPE ->
-        finish(first, context);
-      case Outcome.Refused refused when onlySwaps -> finish(expires() ? UNCOVERED : first, context);
+        finishAs(first, context);
+      case Outcome.Refused refused when onlySwaps -> finishAs(expires() ? UNCOVERED : first, context);
       // Contention means that batches have written the key since the read.
       case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION ->
         writeAgain(context);
       case Outcome.Refused refused -> finish(UNCOVERED, context);
       default -> finish(outcome, context);
     }
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    var later = place.levelOfLaterSet();
+    if (later.isEmpty() && leftMillis(context) > 1) {
+      context.wakeAfter(this, 1);
+    } else {
+      finishAs(later.equals(Optional.of(write.level())) ? first : UNCOVERED, context);
+    }
+  }
+
+  @Override
+  public void onClosed() {
+    place.leave();
+  }
+
+  private void finishAs(Outcome outcome, EventContext context) {
+    if (outcome instanceof Outcome.Written) {
+      place.onDone(write.level());
+    }
+    finish(outcome, context);
   }
 
   /** Such a value hides a collection only until its expiry. */
@@ -90,18 +122,22 @@ final class CoverCoordination extends CompositeCoordination {
     held = record;
     boolean mayBeRead = !write.content().isTombstone() && held.knowsBatches() && !held.hasCounts();
     if (mayBeRead && held.mayHaveBatchAfter(first.dot())) {
-      finish(first, context);
+      finishAs(first, context);
     } else if (mayBeRead && held.shown().filter(it -> it.dot().equals(first.dot())).isPresent()) {
       context.open(new Request.Swap(write.key(), Context.of(held.version()), write.content(), false,
           ChosenLevels.MAJORITY.withWrite(write.level())), new ReplyTarget.Part(this, SWAP));
     } else if (onlySwaps) {
-      finish(first, context);
+      finishAs(first, context);
     } else {
       writeAgain(context);
     }
   }
 
   private void writeAgain(EventContext context) {
+    if (place.isBeforeSet()) {
+      onWake(context);
+      return;
+    }
     var seen = Causality.after(Context.of(held.version())).until(write.causality().untilMillis());
     var again = new Request.Write(write.key(), held.superseding(write.content()), false, seen, write.terms());
     context.open(WriteCoordination.ofCover(write, again, new ReplyTarget.Part(this, WRITE), context));

@@ -110,8 +110,8 @@ public final class WriteCoordination extends Coordination {
   /** Whether the record goes to other owners than those of the beginning. */
   private boolean hasMoved;
 
-  /** Whether it is made for a plain {@code SET}, although it has a context. */
-  private boolean coversForSet;
+  /** Whether it is made for a plain {@code SET}. The second write of a cover is, although it has a context. */
+  private boolean isSet;
 
   /** Whether the own store has not seen the record. */
   private boolean isLent;
@@ -131,6 +131,7 @@ public final class WriteCoordination extends Coordination {
   public WriteCoordination(Request.Write write, ReplyTarget target, EventContext context) {
     super(target, write.terms().timeoutMillis());
     this.write = write;
+    this.isSet = write.onlySets();
     this.replicas = context.replicas(write.key(), write.terms());
     this.counting = ReplicaOrder.counted(replicas, write.level(), context);
     this.replication = newReplication(context);
@@ -160,7 +161,7 @@ public final class WriteCoordination extends Coordination {
   static WriteCoordination ofCover(Request.Write first, Request.Write second, ReplyTarget target,
       EventContext context) {
     var made = new WriteCoordination(second, target, context);
-    made.coversForSet = first.onlySets();
+    made.isSet = first.onlySets();
     return made;
   }
 
@@ -186,7 +187,7 @@ public final class WriteCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
-    place = context.writeOrder().enter(write.key());
+    place = context.writeOrder().enter(write.key(), isSet);
     long live = Quorum.places(counting.nodes(), context::isLive);
     var refusal = Refusals.badLevel(write.terms(), false, context);
     if (refusal.isPresent()) {
@@ -458,7 +459,7 @@ public final class WriteCoordination extends Coordination {
     } else if (hasBatch || isOnly || latest.rank() > before.rank()
         || place.isOvertaken(write.level(), replication.holders())) {
       replicate(present, context);
-    } else if (place.isLast() && (write.onlySets() || coversForSet) && racing.mayRepeatIn(present)) {
+    } else if (place.isLast() && isSet && racing.mayRepeatIn(present)) {
       put(newPut(context).above(racing), context);
     } else {
       phase = Phase.REPLACED;
@@ -554,10 +555,10 @@ public final class WriteCoordination extends Coordination {
   private void conclude(EventContext context) {
     if (!replied && replication.quorum().verdict() == Quorum.Verdict.REACHED && before.isUnseen()
         && write.causality().context().isEmpty()) {
+      var kept = place.share();
       context.end(this);
-      context.open(new CoverCoordination(write.within(restMillis(write.key(), context)), written(),
-          phase == Phase.REPLICATING_ABOVE,
-          target()));
+      context.open(new CoverCoordination(write.within(restMillis(write.key(), context)), written(), kept,
+          phase == Phase.REPLICATING_ABOVE, target()));
       return;
     }
     if (!replied && phase == Phase.REPLICATING && !write.content().isIncrement()
@@ -577,6 +578,7 @@ public final class WriteCoordination extends Coordination {
         case REACHED -> {
           // An increment is never raised above an older value, so it answers for no other write.
           place.onAcknowledged(write.level(), write.content().isIncrement() ? 0 : replication.holders());
+          place.onDone(write.level());
           context.reply(this, write.content().isIncrement() ? counted(context) : written());
           yield true;
         }

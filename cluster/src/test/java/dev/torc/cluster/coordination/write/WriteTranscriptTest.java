@@ -23,8 +23,12 @@ import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WriteTranscriptTest extends Transcript {
+  private static final Outcome UNCOVERED = new Outcome.Uncertain(
+      "the write may have left a collection beside it, and was not repeated");
   private static final long HLC = 5 << 16;
   private static final StoredRecord MINE = record("v", 9, HLC);
 
@@ -130,6 +134,39 @@ class WriteTranscriptTest extends Transcript {
         store(13, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC + 1).above(hidden)));
   }
 
+  private void leaveCollectionBeforeALaterSet(Level level) {
+    ask(plainWrite());
+    stores(1, stored(MINE));
+    answers(2, new StoreAnswer.Merged(new Before(HLC - 1, 8, true, true)));
+    ask(write("w", level));
+    stores(6, held(MINE));
+    says(answers(7, held(MINE)));
+  }
+
+  @Test
+  void aWriteThatLeftACollectionWaitsForALaterSetOfItsCoordinator() {
+    leaveCollectionBeforeALaterSet(Level.QUORUM);
+    says(afterMillis(10));
+    stores(9, stored(then(MINE, "w", 9, HLC + 1)));
+    answers(10, merged());
+    assertThat(afterMillis(10))
+        .contains(reply(new Outcome.Written(new Dot(9, HLC), true, Context.of(MINE.version()), 2)));
+  }
+
+  @Test
+  void itIsUncertainIfThatSetHasAnotherLevel() {
+    leaveCollectionBeforeALaterSet(Level.ONE);
+    stores(9, stored(then(MINE, "w", 9, HLC + 1)));
+    assertThat(afterMillis(10)).contains(reply(UNCOVERED));
+  }
+
+  @Test
+  void itIsUncertainIfThatSetFails() {
+    leaveCollectionBeforeALaterSet(Level.QUORUM);
+    assertThat(timeOut()).contains(reply(UNCOVERED));
+    nothingIsOpen();
+  }
+
   @Test
   void aPlainWriteIsNotMadeAgainIfABatchMayHaveConsumedIt() {
     hidePlainWrite();
@@ -194,8 +231,7 @@ class WriteTranscriptTest extends Transcript {
     for (int call = 7; call <= 12; call++) {
       effects.addAll(answers(call, failed(StoreAnswer.Cause.DISK, "full")));
     }
-    assertThat(effects).contains(
-        reply(new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated")));
+    assertThat(effects).contains(reply(UNCOVERED));
   }
 
   @Test
@@ -342,6 +378,18 @@ class WriteTranscriptTest extends Transcript {
     stores(1, new StoreAnswer.Stored(dot, deleted, new Before(3, 9, false)));
     says(answers(2, new StoreAnswer.Merged(new Before(4, 8, true))),
         reply(new Outcome.Written(dot, true, Context.of(deleted.version()), 2)));
+  }
+
+  /** The own store lacks the last batch, which has inherited the rank. */
+  @ParameterizedTest
+  @CsvSource({"0, true", "0, false", "6, true", "6, false"})
+  void atEqualRanksTheLatestBatchDecidesWhetherTheKeyExisted(long ownBatchHlc, boolean isLive) {
+    ask(Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
+    var dot = MINE.latest().orElseThrow().dot();
+    stores(1, new StoreAnswer.Stored(dot, MINE,
+        new Before(5, ownBatchHlc == 0 ? 9 : Dot.BATCHES, !isLive, false, ownBatchHlc)));
+    says(answers(2, new StoreAnswer.Merged(new Before(5, Dot.BATCHES, isLive, false, 7))),
+        reply(new Outcome.Written(dot, isLive, Context.of(MINE.version()), 2)));
   }
 
   @Test

@@ -29,7 +29,26 @@ class RacingSetsTest {
       var schedule = new Schedule();
       schedule.seed = seed;
       schedule.begin(SimConfig.calm(NODES, SimConfig.Sync.ALWAYS, 400).drawingThreads(), false, keys);
-      Stream.of(keys).forEach(key -> race(schedule, key, schedule.cluster.kernel().nextStream("race")));
+      Stream.of(keys).forEach(key -> race(schedule, key, NODES, schedule.cluster.kernel().nextStream("race")));
+      assertThat(schedule.cluster.violations().found()).isEmpty();
+    });
+  }
+
+  /** A write that leaves a collection beside it is made again. One node is no replica. */
+  @Test
+  void soDoWritesThatRaceWithTheCreationOfACollection() {
+    Seeds.of(3).forEach(seed -> {
+      var keys = IntStream.range(0, RACES).mapToObj(i -> "{a}" + i).toArray(String[]::new);
+      var schedule = new Schedule();
+      schedule.seed = seed;
+      schedule.begin(SimConfig.calm(NODES + 1, SimConfig.Sync.ALWAYS, 400).drawingThreads(), false, keys);
+      var random = schedule.cluster.kernel().nextStream("race");
+      for (var key : keys) {
+        var created = schedule.pipe(schedule.connect(random.nextInt(NODES + 1)), "SADD " + key + " m");
+        schedule.pass(random.nextInt(20));
+        race(schedule, key, NODES + 1, random);
+        schedule.passUntil(() -> !created.isEmpty());
+      }
       assertThat(schedule.cluster.violations().found()).isEmpty();
     });
   }
@@ -56,12 +75,12 @@ class RacingSetsTest {
   }
 
   /** Large values are not coalesced. So two of them in one pipeline are open at the same time. */
-  private static void race(Schedule schedule, String key, RandomStream random) {
+  private static void race(Schedule schedule, String key, int nodes, RandomStream random) {
     schedule.cluster.nodes().forEach(node -> node.disk().take(random.between(1, 4)));
     var set = "SET " + key + " " + "v".repeat(random.nextBoolean() ? 1 : 2 * SimConfig.LARGE_BYTES);
     var replies = new ArrayList<List<String>>();
     for (int i = 0; i < CLIENTS; i++) {
-      var connection = schedule.connect(random.nextInt(NODES));
+      var connection = schedule.connect(random.nextInt(nodes));
       replies.add(random.nextBoolean()
           ? schedule.pipe(connection, set + "last")
           : schedule.pipe(connection, set + "first", set + "last"));
