@@ -162,6 +162,8 @@ public final class MergedRun {
 
   private final class Found implements Reads {
     private final LackedValues values = new LackedValues(copies.values(), needs::add);
+    /** Each need has a copy of its names. They count as memory of the command only once they are read. */
+    private long lackedNameBytes;
 
     @Override
     public KeyCopy copy(Key key) {
@@ -175,6 +177,10 @@ public final class MergedRun {
     @Override
     public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
       needs.add(new Need.Look(copy.key, selected, copy.pagesBefore(selected)));
+      lackedNameBytes += KeyCopy.nameBytes(selected);
+      if (lackedNameBytes > Outlines.PIECE_BYTES) {
+        throw new Unavailable();
+      }
       return Optional.empty();
     }
 
