@@ -356,10 +356,13 @@ public sealed interface StoreStep
     }
 
     /**
-     * The same write, made again with a dot above the write that hides it. It supersedes only its own first dot. If
-     * another write has superseded that dot already, nothing changes, and the answer is the present record.
+     * The same write, made again with a dot above the write that hides it. It supersedes only its own first dot, or the
+     * merges that have replaced it. If it may not be repeated, nothing changes, and the answer is the present record.
      */
     public Put above(Hidden hidden) {
+      if (hidden.despite() == Hidden.Despite.MERGES) {
+        return new Put(key, content, causality, seenHlc, limits, Optional.of(hidden), writes, isFar);
+      }
       var own = new Context(VersionVector.EMPTY, Optional.of(hidden.dot()));
       var again = new Causality(Optional.of(own), Context.NOTHING, causality.latestOnly(), causality.untilMillis());
       return new Put(key, content, again, seenHlc, limits, Optional.of(hidden), writes, isFar);
@@ -541,6 +544,8 @@ public sealed interface StoreStep
       NOTHING,
       /** Strings of racing writes. A batch may have consumed the value, and a deletion must stay. */
       STRINGS,
+      /** Elements or a count that were added to the write that hides it. The repetition replaces them. */
+      MERGES,
       /** A batch or a read has removed it while it was hidden. */
       ANYTHING
     }
@@ -554,8 +559,16 @@ public sealed interface StoreStep
         case NOTHING -> !current.hasSuperseded(dot);
         case STRINGS -> !current.mayHaveBatchAfter(dot) && current.siblings().stream().map(Sibling::content)
             .noneMatch(it -> it.isTombstone() || it.isCount() || it.isCollection());
+        case MERGES -> !current.mayHaveBatchAfter(dot)
+            && current.siblings().stream().map(Sibling::content).anyMatch(this::buildsOnOlderValue);
         case ANYTHING -> true;
       };
+    }
+
+    private boolean buildsOnOlderValue(Content content) {
+      return content.isCount()
+          ? content.counter().started().hlc() <= behindHlc
+          : content.isCollection() && !content.hasSegments();
     }
   }
 

@@ -58,7 +58,8 @@ import java.util.Optional;
  * Another client may have replaced the write in this store by then. Its value must then be above the older one, and at
  * a quorum too. Otherwise reads would still return the older value after this write was acknowledged. If that value is
  * hidden too, its coordinator may never learn of it. So a plain write is made again. It waits instead for a later write
- * of this coordinator, which may be of the same client ({@link WriteOrder}).
+ * of this coordinator, which may be of the same client ({@link WriteOrder}). An increment or an element that merges may
+ * also have replaced it, after reading the older value. Then the write is made again, and replaces that one.
  *
  * <p>
  * <b>A batch</b> may have read the write and superseded it. A second write would then apply it twice. So for a key that
@@ -453,9 +454,12 @@ public final class WriteCoordination extends Coordination {
     boolean wasDropped = isOnly && !hasBatch && write.causality().latestOnly() && latest.rank() == before.rank()
         && latest.dot().actor() == before.actor();
     var racing = new StoreStep.Hidden(dot, before.rank(), Despite.STRINGS);
+    var merges = new StoreStep.Hidden(dot, before.rank(), Despite.MERGES);
     if (wasDropped || latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
         && Hlc.millis(latest.rank()) > context.now().wallMillis()) {
       put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), Despite.ANYTHING)), context);
+    } else if (merges.mayRepeatIn(present) && replacesAll(present) && !place.isBeforeSet()) {
+      put(newPut(context).above(merges), context);
     } else if (hasBatch || isOnly || latest.rank() > before.rank()
         || place.isOvertaken(write.level(), replication.holders())) {
       replicate(present, context);
@@ -465,6 +469,12 @@ public final class WriteCoordination extends Coordination {
       phase = Phase.REPLACED;
       context.lateAfter(this, hedgeMillis(replicas.nodes(), 0, context));
     }
+  }
+
+  /** A deletion may come before the elements that were added to a missing key. A string cannot. */
+  private boolean replacesAll(StoredRecord present) {
+    return write.causality().context().isEmpty() && !write.content().isCollection()
+        && (!write.content().isTombstone() || present.hasCounts());
   }
 
   private static void announce(StoreAnswer.Stored stored, EventContext context) {
