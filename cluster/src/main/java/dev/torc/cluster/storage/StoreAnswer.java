@@ -265,10 +265,10 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
           hasUnseen(record, incoming), latest.dot().actor() == Dot.BATCHES ? latest.dot().hlc() : 0);
     }
 
-    /** A write that a batch may have read is not made again. */
+    /** A write that a batch may have read is not made again, unless the batch may have added older counts to it. */
     private static boolean hasUnseen(StoredRecord record, StoredRecord incoming) {
       if (!incoming.siblings().isEmpty() && record.mayHaveBatchAfter(incoming.siblings().getLast().dot())) {
-        return false;
+        return !incoming.hasCounts() && record.siblings().stream().anyMatch(incoming::knowsFewerCountsThan);
       }
       for (var sibling : record.siblings()) {
         if (sibling.content().isCount() && !incoming.version().covers(sibling.dot()) && !incoming.hasCounts()) {

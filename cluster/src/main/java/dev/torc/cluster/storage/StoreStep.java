@@ -560,7 +560,8 @@ public sealed interface StoreStep
         case STRINGS -> !current.mayHaveBatchAfter(dot) && current.siblings().stream().map(Sibling::content)
             .noneMatch(it -> it.isTombstone() || it.isCount() || it.isCollection());
         case MERGES -> !current.mayHaveBatchAfter(dot)
-            && current.siblings().stream().map(Sibling::content).anyMatch(this::buildsOnOlderValue);
+            && current.siblings().stream().filter(it -> it.dot().actor() != Dot.BATCHES).map(Sibling::content)
+                .anyMatch(this::buildsOnOlderValue);
         case ANYTHING -> true;
       };
     }

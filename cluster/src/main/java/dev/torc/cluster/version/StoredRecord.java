@@ -208,8 +208,13 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
         || latest().filter(it -> !it.content().isCollection()).isEmpty()) {
       return false;
     }
+    return !deleted(0).covers(content.collection().deleted()) || knowsFewerCountsThan(other);
+  }
+
+  /** Whether the sibling has counts, also deleted ones, that this record lacks. */
+  public boolean knowsFewerCountsThan(Sibling other) {
     var counts = siblings.stream().map(it -> it.content().counter()).reduce(Counter.NONE, Counter::join);
-    return !deleted(0).covers(content.collection().deleted()) || !counts.join(content.counter()).equals(counts);
+    return !counts.join(other.content().counter()).equals(counts);
   }
 
   /** All writes to the key and its elements that this record knows of. */

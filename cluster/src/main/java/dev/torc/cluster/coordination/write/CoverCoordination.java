@@ -121,7 +121,9 @@ final class CoverCoordination extends CompositeCoordination {
   private void onRead(StoredRecord record, EventContext context) {
     held = record;
     boolean mayBeRead = !write.content().isTombstone() && held.knowsBatches() && !held.hasCounts();
-    if (mayBeRead && held.mayHaveBatchAfter(first.dot())) {
+    // A batch may have added the counts that the first write had left.
+    boolean wasCounted = held.siblings().stream().anyMatch(it -> !it.content().counter().tallies().isEmpty());
+    if (mayBeRead && !wasCounted && held.mayHaveBatchAfter(first.dot())) {
       finishAs(first, context);
     } else if (mayBeRead && held.shown().filter(it -> it.dot().equals(first.dot())).isPresent()) {
       context.open(new Request.Swap(write.key(), Context.of(held.version()), write.content(), false,
