@@ -268,7 +268,8 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     /** A write that a batch may have read is not made again, unless the batch may have added older counts to it. */
     private static boolean hasUnseen(StoredRecord record, StoredRecord incoming) {
       if (!incoming.siblings().isEmpty() && record.mayHaveBatchAfter(incoming.siblings().getLast().dot())) {
-        return !incoming.hasCounts() && record.siblings().stream().anyMatch(incoming::knowsFewerCountsThan);
+        return !incoming.hasCounts() && record.siblings().stream()
+            .anyMatch(it -> it.dot().actor() == Dot.BATCHES && incoming.knowsFewerCountsThan(it));
       }
       for (var sibling : record.siblings()) {
         if (sibling.content().isCount() && !incoming.version().covers(sibling.dot()) && !incoming.hasCounts()) {
