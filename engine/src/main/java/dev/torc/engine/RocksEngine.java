@@ -203,7 +203,7 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
-  /** The value that {@link #save} stored under the name, in a directory that is not open. */
+  /** The value that {@link #save} stored under the name. The directory need not be open. */
   public static Optional<byte[]> kept(Path directory, String name) {
     try {
       return MetadataCopies.read(directory, name);

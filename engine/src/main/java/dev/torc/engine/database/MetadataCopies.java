@@ -3,6 +3,7 @@ package dev.torc.engine.database;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DatabaseFiles;
+import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.table.MetaKey;
@@ -27,13 +28,14 @@ public final class MetadataCopies {
 
   private MetadataCopies() {}
 
-  /** The value in a directory that is not open. Empty if there is none, or if both copies are lost. */
+  /** The directory may be open. Empty if there is no such value, or if both copies are lost. */
   public static Optional<byte[]> read(Path directory, String name) throws IOException {
     var files = new MetadataBackup(directory);
     var place = new DatabaseFiles(directory.resolve(Tables.DIRECTORY));
-    // Format 4 writes no checksums, so nothing shows there that a copy is missing.
-    boolean isLost = files.isDamaged(name)
-        || files.read(name).isEmpty() && place.holdData() && !files.hasChecksum(OF_EACH_MEMBER);
+    // Format 4 writes no checksums, so nothing shows there that a copy is missing. An opening restores all copies, and
+    // an open database deletes its logs at any time.
+    boolean isLost = files.isDamaged(name) || files.read(name).isEmpty() && !DirectoryLock.isHeld(directory)
+        && place.holdData() && !files.hasChecksum(OF_EACH_MEMBER);
     if (!isLost) {
       return files.read(name);
     }

@@ -54,6 +54,12 @@ public final class DirectoryLock implements AutoCloseable {
     }
   }
 
+  /** Whether this process holds the lock. */
+  public static synchronized boolean isHeld(Path directory) throws IOException {
+    var file = directory.resolve(FILE);
+    return Files.exists(file) && HELD.contains(identity(file));
+  }
+
   @Override
   public void close() {
     release(channel, identity);

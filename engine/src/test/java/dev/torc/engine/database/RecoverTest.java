@@ -62,6 +62,17 @@ class RecoverTest {
     assertThat(directory.resolve("torc.forgotten")).doesNotExist();
   }
 
+  /** The link stands for a log that is listed, and then deleted after a flush. */
+  @Test
+  void missingMetadataIsNotSoughtInTheFilesOfAnOpenDatabase() throws Exception {
+    try (var engine = RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
+      engine.save("place", new byte[] {1});
+      Files.createSymbolicLink(directory.resolve("rocksdb/000001.log"), directory.resolve("deleted"));
+      assertThat(RocksEngine.kept(directory, "topology")).isEmpty();
+      assertThat(RocksEngine.kept(directory, "place")).hasValue(new byte[] {1});
+    }
+  }
+
   @Test
   void ifTheDiskDoesNotTellWhetherThereIsADatabaseNothingIsChanged() throws Exception {
     var tables = directory.resolve("rocksdb");
