@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.List;
@@ -290,6 +291,11 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
     public boolean isLaterThan(Dot write) {
       return new Dot(actor, rank).compareTo(write) > 0;
+    }
+
+    /** In the order of {@link Sibling#byRank}. */
+    public boolean isEarlierThan(Sibling sibling) {
+      return new Dot(actor, rank).compareTo(new Dot(sibling.dot().actor(), sibling.rank())) < 0;
     }
 
     public Before or(Before other) {

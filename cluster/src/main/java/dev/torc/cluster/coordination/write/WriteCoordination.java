@@ -460,7 +460,7 @@ public final class WriteCoordination extends Coordination {
       put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), Despite.ANYTHING)), context);
     } else if (merges.mayRepeatIn(present) && replacesAll(present) && !place.isBeforeSet()) {
       put(newPut(context).above(merges), context);
-    } else if (hasBatch || isOnly || latest.rank() > before.rank()
+    } else if (hasBatch || isOnly || before.isEarlierThan(latest)
         || place.isOvertaken(write.level(), replication.holders())) {
       replicate(present, context);
     } else if (place.isLast() && isSet && racing.mayRepeatIn(present)) {

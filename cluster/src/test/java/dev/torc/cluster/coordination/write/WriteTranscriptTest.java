@@ -99,6 +99,20 @@ class WriteTranscriptTest extends Transcript {
     nothingIsOpen();
   }
 
+  /** The hiding write has the actor 8. At equal ranks, reads return the write of the greater actor. */
+  @ParameterizedTest
+  @CsvSource({"9, true", "7, false"})
+  void theActorDecidesWhetherAReplacementOfEqualRankIsHidden(long actor, boolean isAbove) {
+    var present = then(MINE, "w", actor, HLC + 7).merge(record("hiding", 8, HLC + 7));
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    assertThat(stores(4, held(present))).isEqualTo(isAbove
+        ? List.of(send(others(0), 5, HLC, merge(present)), send(others(1), 6, HLC, merge(present)))
+        : List.of(store(5, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC)
+            .above(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7, StoreStep.Hidden.Despite.STRINGS)))));
+  }
+
   private static Request.Write plainWrite() {
     return new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, Asked.terms(Level.QUORUM),
         Request.Write.NO_LINE, List.of(), true);
