@@ -20,8 +20,6 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.StoreStep.Hidden.Despite;
-import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
@@ -55,18 +53,12 @@ import java.util.Optional;
  * waiting, that one is made instead, and replaces this one ({@link CoalescedWrites}).
  *
  * <p>
- * Another client may have replaced the write in this store by then. Its value must then be above the older one, and at
- * a quorum too. Otherwise reads would still return the older value after this write was acknowledged. If that value is
- * hidden too, its coordinator may never learn of it. So a plain write is made again. It waits instead for a later write
- * of this coordinator, which may be of the same client ({@link WriteOrder}). An increment or an element that merges may
- * also have replaced it, after reading the older value. Then the write is made again, and replaces that one.
+ * Another client may have replaced the write in this store by then. {@link HiddenWrite} decides what follows.
  *
  * <p>
  * <b>A batch</b> may have read the write and superseded it. A second write would then apply it twice. So for a key that
  * batches write, the own store first merges the record that hides the write, and waits for its locks. Afterwards no
- * batch reads the write any more. If a batch has superseded it, it is not made again, with one exception. If the
- * batch's rank is still ahead of this node's wall clock, that clock is slow, and the batch has read the older value
- * instead.
+ * batch reads the write any more.
  *
  * <p>
  * <b>A collection</b> that this store had not seen stays beside the write. Then the write is made again
@@ -126,6 +118,8 @@ public final class WriteCoordination extends Coordination {
   private StoredRecord counts = StoredRecord.EMPTY;
   private Context writtenContext = Context.NOTHING;
   private Before before = Before.NOTHING;
+  /** Null until a replica reports a write that hides this one. */
+  private HiddenWrite hiddenWrite;
   /** The last answer of another replica whose disk takes no writes; null if there was none. */
   private StoreAnswer.Failed disk;
 
@@ -255,6 +249,12 @@ public final class WriteCoordination extends Coordination {
       put(context);
       return;
     }
+    if (isLate(replica, context)) {
+      if (answer instanceof StoreAnswer.Merged merged) {
+        onLateMerge(replica, merged.before(), context);
+      }
+      return;
+    }
     switch (answer) {
       case StoreAnswer.Stored stored when dot == null && !context.values().takes(this, AnswerSizes.of(stored)) ->
         finish(new Outcome.Uncertain("the write is on one replica; its siblings do not fit beside those of the other "
@@ -278,8 +278,30 @@ public final class WriteCoordination extends Coordination {
     }
   }
 
+  /** Whether the node answers for the first dot, which is known to be hidden. */
+  private boolean isLate(NodeId node, EventContext context) {
+    return (phase == Phase.PUTTING_ABOVE || phase == Phase.REPLACED) && !node.equals(context.self());
+  }
+
+  private void onLateMerge(NodeId replica, Before heldBefore, EventContext context) {
+    hiddenWrite().onReport(replica, heldBefore);
+    if (phase == Phase.REPLACED) {
+      putAbove(context);
+    }
+  }
+
+  private HiddenWrite hiddenWrite() {
+    if (hiddenWrite == null) {
+      hiddenWrite = new HiddenWrite(write, dot, isSet, place);
+    }
+    return hiddenWrite;
+  }
+
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    if (isLate(replica, context)) {
+      return;
+    }
     if (phase == Phase.PUTTING_ABOVE) {
       onNotPutAbove("", context);
       return;
@@ -291,6 +313,9 @@ public final class WriteCoordination extends Coordination {
   /** Before the write is stamped, it begins again. Afterwards the same record goes to the new owners. */
   @Override
   public void onMoved(NodeId replica, EventContext context) {
+    if (isLate(replica, context)) {
+      return;
+    }
     if (dot == null) {
       context.end(this);
       context.open(write.within(restMillis(write.key(), context)), target());
@@ -415,6 +440,7 @@ public final class WriteCoordination extends Coordination {
   /** Sends the record to the other replicas. */
   private void replicate(StoredRecord stamped, EventContext context) {
     if (phase == Phase.PUTTING_ABOVE) {
+      context.dropCalls(this);
       replication = newReplication(context);
       phase = Phase.REPLICATING_ABOVE;
     } else {
@@ -447,34 +473,14 @@ public final class WriteCoordination extends Coordination {
 
   /** @param present what the own store holds instead of this write */
   private void onReplaced(StoredRecord present, EventContext context) {
-    var latest = present.latest().orElse(new Sibling(dot, Content.TOMBSTONE));
-    boolean hasBatch = present.siblings().stream().anyMatch(it -> it.dot().actor() == Dot.BATCHES);
-    boolean isOnly = present.siblings().size() == 1 && !before.isLaterThan(latest.dot());
-    // The write that hides this one has not seen it. So a read that keeps only the latest sibling has dropped this one.
-    boolean wasDropped = isOnly && !hasBatch && write.causality().latestOnly() && latest.rank() == before.rank()
-        && latest.dot().actor() == before.actor();
-    var racing = new StoreStep.Hidden(dot, before.rank(), Despite.STRINGS);
-    var merges = new StoreStep.Hidden(dot, before.rank(), Despite.MERGES);
-    if (wasDropped || latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
-        && Hlc.millis(latest.rank()) > context.now().wallMillis()) {
-      put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), Despite.ANYTHING)), context);
-    } else if (merges.mayRepeatIn(present) && replacesAll(present) && !place.isBeforeSet()) {
-      put(newPut(context).above(merges), context);
-    } else if (hasBatch || isOnly || before.isEarlierThan(latest)
-        || place.isOvertaken(write.level(), replication.holders())) {
-      replicate(present, context);
-    } else if (place.isLast() && isSet && racing.mayRepeatIn(present)) {
-      put(newPut(context).above(racing), context);
-    } else {
-      phase = Phase.REPLACED;
-      context.lateAfter(this, hedgeMillis(replicas.nodes(), 0, context));
+    switch (hiddenWrite().after(present, before, replication, context.now().wallMillis())) {
+      case HiddenWrite.Next.Repeat repeat -> put(newPut(context).above(repeat.hidden()), context);
+      case HiddenWrite.Next.Replicate replicate -> replicate(present, context);
+      case HiddenWrite.Next.Wait wait -> {
+        phase = Phase.REPLACED;
+        context.lateAfter(this, hedgeMillis(replicas.nodes(), 0, context));
+      }
     }
-  }
-
-  /** A deletion may come before the elements that were added to a missing key. A string cannot. */
-  private boolean replacesAll(StoredRecord present) {
-    return write.causality().context().isEmpty() && !write.content().isCollection()
-        && (!write.content().isTombstone() || present.hasCounts());
   }
 
   private static void announce(StoreAnswer.Stored stored, EventContext context) {
@@ -510,6 +516,9 @@ public final class WriteCoordination extends Coordination {
     before = phase == Phase.REPLICATING_ABOVE
         ? before.orUnseen(earlier.isUnseen() && mayUncoverCollection())
         : before.or(earlier);
+    if (phase == Phase.REPLICATING && earlier.isLaterThan(dot)) {
+      hiddenWrite().onReport(node, earlier);
+    }
     replication.onTaken(node, context);
     if (loan != null && replication.hasAcknowledged(loan.lender())) {
       loan.endUse(context);
@@ -574,7 +583,10 @@ public final class WriteCoordination extends Coordination {
     if (!replied && phase == Phase.REPLICATING && !write.content().isIncrement()
         && replication.quorum().verdict() == Quorum.Verdict.REACHED
         && before.isLaterThan(dot)) {
-      context.dropCalls(this);
+      // The answers about hints on this node would look like those of the next steps.
+      if (replication.awaitsOwnStore()) {
+        context.dropCalls(this);
+      }
       if (write.isPlain() && context.isReplacedByNext(this)) {
         return;
       }

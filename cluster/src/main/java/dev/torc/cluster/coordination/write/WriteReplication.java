@@ -14,6 +14,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Brings one write to each replica of its key. A live replica gets the record. If a replica is down, fails or is
@@ -86,6 +87,15 @@ final class WriteReplication {
   boolean hasAcknowledged(NodeId node) {
     int place = replicas.indexOf(node);
     return place >= 0 && (acknowledged & bit(place)) != 0;
+  }
+
+  /** Whether the replicas that pass the test are enough for the level. */
+  boolean isQuorum(Predicate<NodeId> test) {
+    return quorum.isReachedBy(Quorum.places(counting.nodes(), test));
+  }
+
+  boolean awaitsOwnStore() {
+    return openOwn > 0;
   }
 
   /** Whether each replica has the record or a hint. */

@@ -215,6 +215,43 @@ class WriteTranscriptTest extends Transcript {
     nothingIsOpen();
   }
 
+  private StoredRecord hideReplacedDeletion() {
+    var present = then(MINE, "w", 9, HLC + 1).merge(record("hiding", 8, HLC + 7));
+    ask(Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    says(stores(4, held(present)));
+    return present;
+  }
+
+  @Test
+  void aValueThatAQuorumLackedIsConcurrentAndMayHideADeletion() {
+    var present = hideReplacedDeletion();
+    answers(3, merged(HLC + 6));
+    says(stores(5, held(present)), send(others(0), 6, HLC, merge(present)), send(others(1), 7, HLC, merge(present)));
+    says(answers(6, merged(HLC + 7)),
+        reply(new Outcome.Written(new Dot(9, HLC), true, Context.of(MINE.version()), 2)));
+    answers(7, merged());
+    nothingIsOpen();
+  }
+
+  /** The value of a batch may have superseded the hiding one, although its rank is lower. */
+  @ParameterizedTest
+  @CsvSource({"7, false", "6, true"})
+  void aDeletionWaitsIfEachQuorumMayHaveHadThatValue(long rank, boolean isOfBatch) {
+    var present = hideReplacedDeletion();
+    answers(3, new StoreAnswer.Merged(new Before(HLC + rank, isOfBatch ? Dot.BATCHES : 8, true)));
+    says(stores(5, held(present)));
+  }
+
+  @Test
+  void aLateFailureOfTheFirstDotDoesNotEndTheRepetition() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    says(answers(3, failed(StoreAnswer.Cause.DISK, "full")));
+  }
+
   @Test
   void aWriteThatStaysHiddenIsUncertain() {
     ask(write("v", Level.QUORUM));

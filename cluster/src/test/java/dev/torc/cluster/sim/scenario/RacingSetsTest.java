@@ -74,6 +74,33 @@ class RacingSetsTest {
     });
   }
 
+  /**
+   * Neither write is made again above the other. So each must find out that the value which hides it is concurrent. It
+   * cannot if its replacement comes from another event loop, and overtakes it on the way to a replica.
+   */
+  @Test
+  void deletionsAndTheWritesThatRaceWithThemAreSeldomUncertain() {
+    var outcomes = new ArrayList<Outcome>();
+    Seeds.of(6).forEach(seed -> {
+      var schedule = new Schedule();
+      schedule.seed = seed;
+      schedule.timeoutMillis = 1_000;
+      schedule.begin(SimConfig.calm(NODES, SimConfig.Sync.ALWAYS, 400).drawingThreads(), false, "a");
+      var random = schedule.cluster.kernel().nextStream("race");
+      for (int race = 0; race < 5 * RACES; race++) {
+        schedule.cluster.nodes().forEach(node -> node.disk().take(random.between(1, 4)));
+        var sent = new ArrayList<Schedule.Sent>();
+        for (int i = 0; i <= CLIENTS; i++) {
+          var content = random.nextInt(3) == 0 ? Content.TOMBSTONE : Content.of(Bytes.of("v"));
+          sent.add(schedule.send(random.nextInt(NODES), Asked.write(Schedule.key("a"), content, Level.QUORUM)));
+          schedule.pass(random.nextInt(3));
+        }
+        sent.forEach(it -> outcomes.add(it.outcome()));
+      }
+    });
+    assertThat(outcomes).filteredOn(it -> !(it instanceof Outcome.Written)).hasSizeLessThan(outcomes.size() / 500);
+  }
+
   /** Large values are not coalesced. So two of them in one pipeline are open at the same time. */
   private static void race(Schedule schedule, String key, int nodes, RandomStream random) {
     schedule.cluster.nodes().forEach(node -> node.disk().take(random.between(1, 4)));
