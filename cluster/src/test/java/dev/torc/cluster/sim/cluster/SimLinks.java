@@ -37,6 +37,11 @@ public final class SimLinks {
     }
   }
 
+  /** Whether each node reaches each other one. */
+  public boolean areAllUp() {
+    return Arrays.stream(believedUp).allMatch(peers -> peers.size() == believedUp.length - 1);
+  }
+
   /** A node that starts has no connections. */
   void forget(int node) {
     believedUp[node].clear();

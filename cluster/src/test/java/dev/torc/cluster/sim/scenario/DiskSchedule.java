@@ -104,7 +104,12 @@ class DiskSchedule extends Schedule {
 
   /** Returns whether all nodes run and are whole in time. */
   boolean settles() {
-    return happens(() -> cluster.nodes().stream().allMatch(node -> node.isUp() && !node.disk().store().isCatchingUp()));
+    if (!happens(() -> cluster.nodes().stream().allMatch(it -> it.isUp() && !it.disk().store().isCatchingUp()))) {
+      return false;
+    }
+    // A simulated link comes up at a random time after a start.
+    passUntil(cluster.links()::areAllUp);
+    return true;
   }
 
   boolean happens(BooleanSupplier isDone) {
