@@ -1,6 +1,8 @@
 package dev.torc.cluster.sim.requirement;
 
 import dev.torc.commands.CommandForms;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.table.CommandParser;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -43,6 +45,7 @@ final class TableForms {
       KV.MGET 2 <S> <S> |LEVEL+%read; KV.MSET 2 s0 <W> s1 <W> |LEVEL+%write
       """;
 
+  private static final CommandParser PARSER = new CommandParser();
   private static final Pattern KEY = Pattern.compile("[shezlrpk]\\d|x|lex");
   private static final Pattern FIRST_KEY = Pattern.compile("<([SHEZLR])>|\\b([pk])<P>| (x|lex) ");
   private static final Map<Character, String> FORMS = byKind();
@@ -87,7 +90,17 @@ final class TableForms {
   }
 
   List<String> next() {
-    return forms.next().stream().map(word -> isKey(word) ? handle(word) : word).toList();
+    var words = Stream.generate(forms::next).filter(TableForms::writesOnlyHandles).findFirst().orElseThrow();
+    return words.stream().map(word -> isKey(word) ? handle(word) : word).toList();
+  }
+
+  /**
+   * A count of keys that is too great makes a key of an option, as in MSETEX 2 k v XX KEEPTTL. That key would have no
+   * tag, and the simulation lists only the slots of the tags.
+   */
+  private static boolean writesOnlyHandles(List<String> words) {
+    var command = PARSER.parse(words.stream().map(Bytes::of).toList());
+    return command.onlyReads() || command.keys().stream().map(Bytes::text).allMatch(TableForms::isKey);
   }
 
   /** There are two keys of each kind, and a sorted set whose scores are equal. */
