@@ -458,12 +458,14 @@ public final class Start {
    */
   private boolean yieldsToTwin(Optional<Member> twin, Optional<Member> known) {
     var latest = known.orElse(self());
-    boolean hasGivenWay = directory.claim().filter(claim -> claim.claimantId().equals(label.id())).isPresent();
-    if (Address.of(latest).equals(config.address()) && !(hasGivenWay && twin.isPresent())) {
+    var original = directory.claim().filter(claim -> claim.claimantId().equals(label.id()))
+        .map(claim -> address(claim.claimant()));
+    if (Address.of(latest).equals(config.address()) && !(original.isPresent() && twin.isPresent())) {
       return false;
     }
     boolean hasEndedThere = isQuiet(latest) || known.isEmpty();
-    if (twin.isPresent() && neverLeft) {
+    // A copy that is started again becomes a member if the original is just reopening, and does not answer.
+    if (twin.isPresent() && neverLeft && !twin.map(Address::of).equals(original)) {
       report("another process runs as this node at " + Address.of(twin.get()) + ". That one must stop");
       claim(twin.get());
     } else if (twin.isPresent()) {

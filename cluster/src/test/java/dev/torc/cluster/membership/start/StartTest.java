@@ -374,6 +374,23 @@ class StartTest {
   }
 
   @Test
+  void aCopyThatHasReturnedWhileTheOriginalWasSilentGivesWayAgain() {
+    var original = at(1, 5, "elsewhere");
+    isMemberIn(1);
+    answer(1, PEER, SELF);
+    round();
+    round();
+    perform(start.onClaim(new MemberClaim("torc", CLUSTER, 0, Named.of(SELF), Named.of(original), SELF.id())));
+    start = start(false);
+    assertThat(round()).containsExactly("MEMBER");
+    round();
+
+    answer(1, PEER, original);
+    alsoAnswer(Address.of(original), 1, original, PEER);
+    assertThat(perform(start.onOutlived(5, List.of(original)))).last().asString().contains("is a copy");
+  }
+
+  @Test
   void aNodeThatHasMovedWaitsUntilItsHeartbeatsFromTheFormerAddressEnd() {
     isMemberIn(1);
     for (int beat = 0; beat < 100; beat++) {
