@@ -7,6 +7,7 @@ import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.commit.ledger.QuickCheck;
 import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -106,6 +107,7 @@ public final class LedgerWorker implements LedgerState {
   private boolean owesSync;
   private volatile boolean isSyncing;
   private volatile boolean isMerging;
+  private volatile List<NodeId> unsettled = List.of();
   private volatile boolean hasPieces;
   private volatile boolean hasTasks;
   private volatile boolean isBroken;
@@ -141,6 +143,11 @@ public final class LedgerWorker implements LedgerState {
 
   @Override
   public boolean isMerging() { return isMerging; }
+
+  @Override
+  public List<NodeId> unsettled() {
+    return unsettled;
+  }
 
   /** Whether an outcome may wait for the next step. Figures of the store then lack its writes. */
   public boolean hasDelayedOutcome() {
@@ -397,6 +404,7 @@ public final class LedgerWorker implements LedgerState {
     isAwaited = ledger.isAwaited();
     mayDelayOutcomes = ledger.mayDelayOutcomes() && !shards.getFirst().readsSlowly();
     isMerging = ledger.isMerging();
+    unsettled = ledger.unsettled();
     hasPieces = ledger.hasPieces();
     hasTasks = ledger.hasTasks();
   }

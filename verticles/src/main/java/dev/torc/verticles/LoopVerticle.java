@@ -299,6 +299,7 @@ final class LoopVerticle extends VerticleBase {
         config.hint().afterMillis(), config.request().maxTimeoutMillis());
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
+    coordinator.onLedger(node.engine().ledger());
     coordinator.onProof(node.engine().slots()::needsProof, node.upkeep()::proof);
     coordinator.executor().allowForLongWork(node.config().longRequestMillis());
     coordinator.onPolicies(node.requirements());

@@ -1,5 +1,8 @@
 package dev.torc.cluster.batch;
 
+import dev.torc.cluster.ring.NodeId;
+import java.util.List;
+
 /** What any thread may ask about a ledger. The answer may be out of date. */
 public interface LedgerState {
 
@@ -11,6 +14,9 @@ public interface LedgerState {
 
   /** Whether it merges the pieces of a large batch. The replicas differ until each has merged all. */
   boolean isMerging();
+
+  /** The voters whose watermarks are overdue. */
+  List<NodeId> unsettled();
 
   default boolean hasLocks() {
     return overdueAtMillis() != Long.MAX_VALUE;

@@ -1,5 +1,6 @@
 package dev.torc.cluster.coordinator;
 
+import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.commit.executor.Executor;
 import dev.torc.cluster.commit.ordered.ContendedWrites;
@@ -100,6 +101,7 @@ public final class Coordinator {
   int format = Format.FIFTH;
   Requirements requirements;
   IntPredicate isCatchingUp = slot -> false;
+  Supplier<List<NodeId>> unsettledVoters = List::of;
   /** Null unless the times of requests are reported. */
   ObjLongConsumer<Spent> times;
   LongConsumer waits = request -> {};
@@ -179,6 +181,10 @@ public final class Coordinator {
   /** @param lacking whether this node's store lacks records of a slot; called for each decision that depends on it */
   public void onSlots(IntPredicate lacking) {
     isCatchingUp = lacking;
+  }
+
+  public void onLedger(LedgerState own) {
+    unsettledVoters = own::unsettled;
   }
 
   /**

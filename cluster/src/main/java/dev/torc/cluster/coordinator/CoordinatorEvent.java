@@ -394,6 +394,11 @@ final class CoordinatorEvent implements EventContext {
   }
 
   @Override
+  public List<NodeId> unsettledVoters() {
+    return coordinator.unsettledVoters.get();
+  }
+
+  @Override
   public boolean needsProof(int slot) {
     return coordinator.gate.needsProof(slot);
   }

@@ -98,7 +98,7 @@ public final class Liveness {
     kernel.runUntil(end + SETTLING_MILLIS);
   }
 
-  /** An executor learns of an unsettled voter by a vote. So the first batches of each executor may stay. */
+  /** An executor may learn of an unsettled voter only by a vote. So its first batches may stay. */
   private void checkGrowth(SimNode node, LedgerFigures before) {
     var now = node.disk().ledger().figures();
     cluster.violations().check(before.entries() == 0 || now.entries() - before.entries() <= 2L * cluster.nodes().size(),

@@ -7,6 +7,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
@@ -51,6 +52,11 @@ class LivenessTest {
         return super.perform(node, ledger, steps).stream().map(it -> it.answer() instanceof BatchAnswer.Yes
             ? new Ledger.Answered<>(it.to(), new BatchAnswer.Yes(), it.needsSync())
             : it).toList();
+      }
+
+      @Override
+      public List<NodeId> unsettled(Ledger<Effect.Store> ledger) {
+        return List.of();
       }
     });
   }

@@ -152,7 +152,7 @@ final class CommitCoordination extends Coordination {
 
   /** A vote that was late at the decision is counted already. */
   private void onYes(NodeId voter, BatchAnswer.Yes yes, EventContext context) {
-    executor.voters.onYes(voter, yes);
+    executor.voters.onReport(voter, yes.unsettled());
     if (voter.equals(context.self())) {
       executor.voters.onOwnVote(tookMillis(context));
     }

@@ -5,7 +5,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +24,7 @@ final class Voters {
   /** The slow path takes about this long without a distance, so the last vote is awaited no longer. */
   static final long LAST_VOTE_MILLIS = 10;
 
-  /** The voters whose watermarks a ledger has lacked at its last vote, by the node of that ledger. */
+  /** The voters whose watermarks a ledger has last reported as overdue, by the node of that ledger. */
   private final Map<NodeId, List<NodeId>> unsettled = new TreeMap<>();
 
   /** When the writes of a batch were last sent to a voter after their outcome. */
@@ -33,6 +32,8 @@ final class Voters {
   private long syncMicros;
 
   List<NodeId> of(Draft draft, EventContext context) {
+    // An executor that has been idle has no recent vote, and a node has many executors.
+    onReport(context.self(), context.unsettledVoters());
     var voters = new ArrayList<>(draft.replicas);
     voters.removeIf(node -> !context.isLive(node));
     unsettled.keySet().removeIf(node -> !context.isLive(node));
@@ -68,8 +69,8 @@ final class Voters {
         : draft.hasMajorities(reports);
   }
 
-  void onYes(NodeId voter, BatchAnswer.Yes yes) {
-    unsettled.compute(voter, (same, before) -> yes.unsettled().isEmpty() ? null : yes.unsettled());
+  void onReport(NodeId ledger, List<NodeId> lacked) {
+    unsettled.compute(ledger, (same, before) -> lacked.isEmpty() ? null : lacked);
   }
 
   /** The estimate rises slowly, so that cold code and single stalls do not count. */

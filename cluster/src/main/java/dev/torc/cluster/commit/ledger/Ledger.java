@@ -12,6 +12,7 @@ import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -111,6 +112,11 @@ public final class Ledger<T> {
     } else {
       entries.load(name, value, now);
     }
+  }
+
+  /** As {@link LedgerState#unsettled}. */
+  public List<NodeId> unsettled() {
+    return forgetting.yes().unsettled();
   }
 
   /** As {@link LedgerState#overdueAtMillis}. */

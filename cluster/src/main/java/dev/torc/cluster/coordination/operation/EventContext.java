@@ -73,6 +73,9 @@ public interface EventContext {
   /** As {@link dev.torc.cluster.storage.slot.SlotStates#needsProof} of this node's store. */
   boolean needsProof(int slot);
 
+  /** As {@link dev.torc.cluster.batch.LedgerState#unsettled} of this node's ledger. */
+  List<NodeId> unsettledVoters();
+
   /** How long to wait for the node's answer before another is asked. */
   long expectedMillis(NodeId node);
 

@@ -13,6 +13,7 @@ import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.reaping.ReapingConfig;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
@@ -112,6 +113,11 @@ public class Mutant {
   public List<Ledger.Answered<Effect.Store>> perform(SimNode node, Ledger<Effect.Store> ledger,
       List<Ledger.Asked<Effect.Store>> steps) {
     return ledger.perform(steps, node.moment());
+  }
+
+  /** What a ledger tells the executors of its own node. */
+  public List<NodeId> unsettled(Ledger<Effect.Store> ledger) {
+    return ledger.unsettled();
   }
 
   /** The answer of a store, with the locks that its step has found. */

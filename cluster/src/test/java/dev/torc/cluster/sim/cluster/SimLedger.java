@@ -163,6 +163,11 @@ public final class SimLedger implements LedgerStore, LedgerState {
   public boolean isMerging() { return ledger.isMerging(); }
 
   @Override
+  public List<NodeId> unsettled() {
+    return cluster.mutant().unsettled(ledger);
+  }
+
+  @Override
   public boolean hasEntries() {
     return ledger.hasEntries();
   }

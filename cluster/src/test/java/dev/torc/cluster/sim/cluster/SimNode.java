@@ -281,6 +281,7 @@ public final class SimNode {
     var coordinator = new Coordinator(id, cluster.coordinatorConfig(), clock, cluster.mutant().coordinating(ring),
         cluster.mutant().ids(cluster.kernel().nextStream("coordinator " + index)));
     coordinator.onSlots(disk.store()::isCatchingUp);
+    coordinator.onLedger(disk.ledger());
     cluster.mutant().gate(coordinator, disk.store()::needsProof, this::proof);
     coordinator.onPolicies(cluster.requirements());
     coordinator.onFormat(Format.CURRENT);

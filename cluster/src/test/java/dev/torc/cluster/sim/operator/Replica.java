@@ -99,6 +99,11 @@ final class Replica implements LedgerStore {
     public boolean isMerging() { return false; }
 
     @Override
+    public List<NodeId> unsettled() {
+      return List.of();
+    }
+
+    @Override
     public boolean hasEntries() {
       return ledger.hasEntries();
     }
