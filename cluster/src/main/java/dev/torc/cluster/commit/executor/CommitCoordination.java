@@ -225,11 +225,10 @@ final class CommitCoordination extends Coordination {
         && draft.hasMajorities(votes::hasAnswered);
   }
 
-  /** Whether new attempts have cost a request much more than the far vote. A near lock may never end. */
+  /** Whether a request has waited much longer than the far vote takes. A near lock may never end. */
   private boolean hasTriedLong(EventContext context) {
     long farMillis = Voters.farMillis(votes.awaited(), context);
-    return draft.jobs.stream().map(Round.Done::id)
-        .anyMatch(it -> it.failures > Executor.QUICK_FAILURES && it.ageMillis(context) > FAR_VOTES * farMillis);
+    return draft.jobs.stream().anyMatch(it -> it.id().ageMillis(context) > FAR_VOTES * farMillis);
   }
 
   /** Whether all votes are expected before the slow path would end. */

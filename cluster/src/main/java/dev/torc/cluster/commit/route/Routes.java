@@ -91,8 +91,10 @@ public final class Routes {
    */
   public NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
     boolean lags = lags(anchor, context);
-    return first(anchor,
-        node -> !passedOver.contains(node) && (lags ? isHeard(node, context) : isTrusted(node, context)), context);
+    Predicate<NodeId> isUsable = node -> lags
+        ? isHeard(node, context)
+        : isTrusted(node, context) && (context.estimates().isStarved() || !hasBecomeFar(node, anchor, context));
+    return first(anchor, node -> !passedOver.contains(node) && isUsable.test(node), context);
   }
 
   /**
@@ -262,6 +264,9 @@ public final class Routes {
     ToLongFunction<NodeId> millis = to -> to.equals(context.self())
         ? 0
         : context.estimates().latestMillis(to, context.now());
+    if (millis.applyAsLong(node) < ExecutorWatch.SILENT_MILLIS) {
+      return false;
+    }
     var owners = context.ring().preferenceList(anchor).owned().nodes();
     long toMajority = owners.stream().mapToLong(millis).sorted().skip(owners.size() / 2).findFirst().orElse(0);
     return millis.applyAsLong(node) >= toMajority + Remoteness.maxMillis(context.fitness(node).remoteness())

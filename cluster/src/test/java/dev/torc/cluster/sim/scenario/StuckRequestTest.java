@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
@@ -42,6 +43,23 @@ class StuckRequestTest {
     schedule.pass(1_000);
     assertThat(sent.isAnswered()).isTrue();
     assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void aFarVoteIsAwaitedAfterOneSlowAttempt() {
+    makeFar(nodes[2], 40);
+    schedule.hold(StoreStep.class, nodes[0], nodes[1], nodes[2]);
+    schedule.sendAlone(nodes[0], "INCR a");
+    schedule.pass(50);
+    publish(nodes[0], Fitness.of(Fitness.Trouble.LINK_FAILING));
+    var abort = schedule.hold(BatchStep.Accept.class, nodes[1]);
+
+    var sent = schedule.send(nodes[1], "INCR a");
+    abort.awaitOne();
+    schedule.pass(130);
+    abort.release();
+    assertThat(sent.reply()).isEqualTo(":1");
+    assertThat(schedule.count(Effect.Event.BATCH_ABORTED_LOCKED)).isOne();
   }
 
   @Test
@@ -101,9 +119,28 @@ class StuckRequestTest {
   }
 
   @Test
+  void noRequestGoesToAnExecutorThatHasBecomeFarBeforeGossipSaysSo() {
+    makeFar(nodes[0], 300);
+    publish(nodes[0], Fitness.FIT);
+    var forwards = forwardsTo(nodes[0]);
+    schedule.useAnchors(nodes[1]);
+
+    assertThat(schedule.send(nodes[1], "INCR a").reply()).isEqualTo(":1");
+    assertThat(forwards).isEmpty();
+  }
+
+  @Test
   void aNodeThatLagsDeclinesARequestWhichItCouldNotGiveBackLater() {
     makeFar(nodes[0], 300);
     publish(nodes[0], Fitness.FIT);
+    // The sender knows the distance, and takes the other two owners for unfit.
+    for (int node : nodes) {
+      var known = node == nodes[0]
+          ? Fitness.FIT.withRemoteness(Remoteness.MAX_STEP)
+          : Fitness.of(Fitness.Trouble.AWAITING_HINTS);
+      schedule.cluster.node(nodes[1]).coordinators()
+          .forEach(loop -> loop.onFitness(schedule.cluster.node(node).id(), known));
+    }
     var forwards = forwardsTo(nodes[0]);
     var declined = schedule.watch((node, effect) -> effect instanceof Effect.Answer it
         && it.message() instanceof PeerMessage.Forwarded answer && answer.outcome().equals(Routes.DECLINED));
