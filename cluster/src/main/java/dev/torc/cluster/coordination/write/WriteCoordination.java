@@ -249,7 +249,7 @@ public final class WriteCoordination extends Coordination {
       put(context);
       return;
     }
-    if (isLate(replica, context)) {
+    if (isForHiddenDot(replica, context)) {
       if (answer instanceof StoreAnswer.Merged merged) {
         onLateMerge(replica, merged.before(), context);
       }
@@ -279,7 +279,7 @@ public final class WriteCoordination extends Coordination {
   }
 
   /** Whether the node answers for the first dot, which is known to be hidden. */
-  private boolean isLate(NodeId node, EventContext context) {
+  private boolean isForHiddenDot(NodeId node, EventContext context) {
     return (phase == Phase.PUTTING_ABOVE || phase == Phase.REPLACED) && !node.equals(context.self());
   }
 
@@ -299,7 +299,7 @@ public final class WriteCoordination extends Coordination {
 
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    if (isLate(replica, context)) {
+    if (isForHiddenDot(replica, context)) {
       return;
     }
     if (phase == Phase.PUTTING_ABOVE) {
@@ -313,7 +313,7 @@ public final class WriteCoordination extends Coordination {
   /** Before the write is stamped, it begins again. Afterwards the same record goes to the new owners. */
   @Override
   public void onMoved(NodeId replica, EventContext context) {
-    if (isLate(replica, context)) {
+    if (isForHiddenDot(replica, context)) {
       return;
     }
     if (dot == null) {

@@ -101,7 +101,7 @@ class WriteTranscriptTest extends Transcript {
 
   /** The hiding write has the actor 8. At equal ranks, reads return the write of the greater actor. */
   @ParameterizedTest
-  @CsvSource({"9, true", "7, false"})
+  @CsvSource({"10, true", "9, true", "7, false"})
   void theActorDecidesWhetherAReplacementOfEqualRankIsHidden(long actor, boolean isAbove) {
     var present = then(MINE, "w", actor, HLC + 7).merge(record("hiding", 8, HLC + 7));
     ask(write("v", Level.QUORUM));
