@@ -45,7 +45,7 @@ public record Requirement(Terms read, Terms write, Conflict conflict, Mode mode)
     }
     int asked = read.level().required(owners);
     var needed = atLeastMajority(level, owners);
-    return Level.QUORUM.equals(needed) && asked < majority && asked + level.required(owners) > owners
+    return Level.QUORUM.equals(needed) && asked < majority && asked + majority > owners
         ? new Level.Count(majority)
         : needed;
   }

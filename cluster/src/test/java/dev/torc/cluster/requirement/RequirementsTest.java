@@ -58,7 +58,8 @@ class RequirementsTest {
   /** A read below a majority does not wait for a lock, so it must find the write merged. */
   @ParameterizedTest
   @CsvSource({"3, one, quorum, quorum", "3, one, all, all", "2, one, quorum, 2", "2, quorum, quorum, quorum",
-      "2, quorum, all, all", "4, 2, quorum, 3", "4, one, quorum, quorum", "5, 2, 4, 4", "1, one, all, quorum"})
+      "2, quorum, all, all", "4, 2, quorum, 3", "4, one, quorum, quorum", "5, 2, 4, 4", "1, one, all, quorum",
+      "2, one, one, 2", "4, 2, one, 3", "3, one, one, quorum"})
   void anOrderedWriteWaitsForMergesIfAReadBelowAMajorityMustSeeIt(int owners, String read, String write,
       String needed) {
     var chosen = ChosenLevels.of(Optional.of(Level.parse(read)), Optional.of(Level.parse(write)));
