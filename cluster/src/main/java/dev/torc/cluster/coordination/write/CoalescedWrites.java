@@ -167,7 +167,7 @@ public final class CoalescedWrites {
       waiting -= handedOn.size() + running.size();
       boolean isRefused = outcome instanceof Outcome.Refused;
       // After a move, another operation has taken the place of the shared one.
-      boolean isLast = shared == null || (shared.isLastOfKey() && shared.epoch() == context.ring().epoch());
+      boolean isLast = shared == null || (shared.place().isLast() && shared.epoch() == context.ring().epoch());
       handedOn.forEach(target -> context.reply(target, isRefused ? STILL_HIDDEN : outcome));
       for (var it : running) {
         boolean isAlone = it.target() instanceof ReplyTarget.Writer writer

@@ -37,7 +37,8 @@ final class CoverCoordination extends CompositeCoordination {
 
   private final Request.Write write;
   private final Outcome.Written first;
-  private final WriteOrder.Place place;
+  private WriteOrder.Place place;
+  private WriteCoordination second;
   private boolean onlySwaps;
   private StoredRecord held;
 
@@ -70,11 +71,7 @@ final class CoverCoordination extends CompositeCoordination {
       // A write with a lower rank may have changed the version. It leaves the collection to this one.
       case Outcome.Swapped swapped when !swapped.isDone() && expires() -> {
         onlySwaps = true;
-        if (leftMillis(context) > 1) {
-          start(context);
-        } else {
-          finish(UNCOVERED, context);
-        }
+        readAgain(context);
       }
       case Outcome.Swapped swapped -> finishAs(swapped.isDone()
           ? new Outcome.Written(swapped.context().version().greatest(), first.existed(), swapped.context(),
@@ -86,8 +83,24 @@ final class CoverCoordination extends CompositeCoordination {
       // Contention means that batches have written the key since the read.
       case Outcome.Refused refused when part == SWAP && refused.reason() != Outcome.Reason.CONTENTION ->
         writeAgain(context);
+      // A count has reached the own store since the read.
+      case Outcome.Refused refused when part == WRITE && refused.reason() == Outcome.Reason.BAD_CONTEXT -> {
+        // In its former place, it would wait for the refused write as for a later SET.
+        var former = place;
+        place = second.place().share();
+        former.leave();
+        readAgain(context);
+      }
       case Outcome.Refused refused -> finish(UNCOVERED, context);
       default -> finish(outcome, context);
+    }
+  }
+
+  private void readAgain(EventContext context) {
+    if (leftMillis(context) > 1) {
+      start(context);
+    } else {
+      finish(UNCOVERED, context);
     }
   }
 
@@ -142,6 +155,7 @@ final class CoverCoordination extends CompositeCoordination {
     }
     var seen = Causality.after(Context.of(held.version())).until(write.causality().untilMillis());
     var again = new Request.Write(write.key(), held.superseding(write.content()), false, seen, write.terms());
-    context.open(WriteCoordination.ofCover(write, again, new ReplyTarget.Part(this, WRITE), context));
+    second = WriteCoordination.ofCover(write, again, new ReplyTarget.Part(this, WRITE), context);
+    context.open(second);
   }
 }

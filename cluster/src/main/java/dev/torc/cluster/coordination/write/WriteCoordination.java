@@ -206,8 +206,10 @@ public final class WriteCoordination extends Coordination {
     }
   }
 
-  /** Whether this coordinator has begun no later write of the key. */
-  boolean isLastOfKey() { return place.isLast(); }
+  /** Among this coordinator's writes of the key; null before the start. */
+  WriteOrder.Place place() {
+    return place;
+  }
 
   /** Whether there are enough live fallbacks. */
   private boolean hasEnoughFallbacks(int live, EventContext context) {

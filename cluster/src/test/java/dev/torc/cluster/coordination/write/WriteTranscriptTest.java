@@ -132,6 +132,18 @@ class WriteTranscriptTest extends Transcript {
             .above(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7, StoreStep.Hidden.Despite.STRINGS))));
   }
 
+  @Test
+  void aCoverReadsAgainIfACountHasArrivedBeforeItsWrite() {
+    ask(plainWrite());
+    stores(1, stored(MINE));
+    answers(2, new StoreAnswer.Merged(new Before(HLC - 1, 8, true, true)));
+    stores(6, held(MINE));
+    answers(7, held(MINE));
+    stores(9, new StoreAnswer.Failed(StoreAnswer.Cause.BAD_CONTEXT, "the key is a counter"));
+    stores(11, held(MINE));
+    assertThat(answers(12, held(MINE))).singleElement().asString().contains("Put[");
+  }
+
   /** That write has a context, but its client has sent none. */
   @Test
   void theWriteThatCoversACollectionIsMadeAgainLikeAPlainOne() {
