@@ -114,11 +114,13 @@ class RivalExecutorsTest {
     schedule.pass(10_000);
     var far = schedule.cluster.node(nodes[0]).id();
     var third = schedule.cluster.node(nodes[2]);
-    schedule.cluster.nodes().forEach(node -> node.coordinators().forEach(loop -> loop.onFitness(far, Fitness.FIT)));
+    schedule.prefer(nodes[1], nodes[0]);
     var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it && it.to().equals(far)
         && it.message() instanceof PeerMessage.Forward);
     var sent = schedule.send(nodes[1], "INCR a");
     schedule.passUntil(() -> !forwards.isEmpty());
+    schedule.cluster.nodes().stream().flatMap(node -> node.coordinators().stream())
+        .forEach(loop -> schedule.cluster.nodes().forEach(node -> loop.onFitness(node.id(), Fitness.FIT)));
     var first = (PeerMessage.Forward) ((Effect.Send) forwards.getFirst()).message();
     schedule.cluster.node(nodes[1]).perform(new Effect.Send(third.id(), new PeerMessage.Forward(first.id(),
         first.deadlineMillis(), first.hlc(), ((Request.Execute) first.request()).passedOn(1_000))));

@@ -6,7 +6,9 @@ import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.policy.PolicyTable;
@@ -140,6 +142,16 @@ class Schedule extends Mutant {
         && (to.length == 0 || IntStream.of(to).anyMatch(it -> it == (effect instanceof Effect.Send send
             ? cluster.indexOf(send.to())
             : node.index()))));
+  }
+
+  /** The sender chooses this executor, however far it is, because it takes all other nodes for unfit. */
+  void prefer(int sender, int executor) {
+    for (var node : cluster.nodes()) {
+      var known = node.index() == executor
+          ? Fitness.FIT.withRemoteness(Remoteness.MAX_STEP)
+          : Fitness.of(Fitness.Trouble.AWAITING_HINTS);
+      cluster.node(sender).coordinators().forEach(loop -> loop.onFitness(node.id(), known));
+    }
   }
 
   static Key key(String name) {

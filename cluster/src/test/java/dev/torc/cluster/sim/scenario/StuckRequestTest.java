@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
@@ -133,14 +132,7 @@ class StuckRequestTest {
   void aNodeThatLagsDeclinesARequestWhichItCouldNotGiveBackLater() {
     makeFar(nodes[0], 300);
     publish(nodes[0], Fitness.FIT);
-    // The sender knows the distance, and takes the other two owners for unfit.
-    for (int node : nodes) {
-      var known = node == nodes[0]
-          ? Fitness.FIT.withRemoteness(Remoteness.MAX_STEP)
-          : Fitness.of(Fitness.Trouble.AWAITING_HINTS);
-      schedule.cluster.node(nodes[1]).coordinators()
-          .forEach(loop -> loop.onFitness(schedule.cluster.node(node).id(), known));
-    }
+    schedule.prefer(nodes[1], nodes[0]);
     var forwards = forwardsTo(nodes[0]);
     var declined = schedule.watch((node, effect) -> effect instanceof Effect.Answer it
         && it.message() instanceof PeerMessage.Forwarded answer && answer.outcome().equals(Routes.DECLINED));
