@@ -15,6 +15,8 @@ import java.util.OptionalLong;
 
 /** The answers to a {@link BatchStep}. */
 public sealed interface BatchAnswer extends StoreAnswer {
+  /** A vote against the batch that ends as a lock does: with an outcome. */
+  StoreAnswer DECIDING = new Failed(Cause.BUSY, "the batch, or another one with its request, is being decided");
 
   /** @param unsettled the voters whose watermarks are overdue at this ledger. From format 4 on */
   record Yes(List<NodeId> unsettled) implements BatchAnswer {

@@ -221,8 +221,7 @@ final class CommitCoordination extends Coordination {
 
   /** Whether majorities have voted, but differently. A new attempt among them ends before a far vote would arrive. */
   private boolean isSplit() {
-    return !votes.conflicts.isEmpty() && votes.failure.isEmpty()
-        && draft.hasMajorities(votes::hasAnswered);
+    return votes.mayChange() && draft.hasMajorities(votes::hasAnswered);
   }
 
   /** Whether a request has waited much longer than the far vote takes. A near lock may never end. */
@@ -248,7 +247,7 @@ final class CommitCoordination extends Coordination {
 
   /**
    * A missing vote decides the batch. If the others have refused it for their own state, the next batch would need the
-   * same vote. So it is awaited until a recovery would begin.
+   * same vote. So it is awaited until a recovery would begin, unless the voter's link is known to take longer.
    */
   private boolean isGivenUp(NodeId voter, boolean isLate, EventContext context) {
     long silentMillis = context.silentMillis(voter);
@@ -257,8 +256,9 @@ final class CommitCoordination extends Coordination {
       silentMillis = Math.max(silentMillis, context.estimates().sinceOrderedAnswerMillis(voter, context.now())
           - Voters.farMillis(List.of(voter), context));
     }
-    return votes.conflicts.stream().allMatch(it -> it.differs() && context.fitness(voter).keepsUp())
-        ? Math.max(tookMillis(context), silentMillis) > patienceMillis(context) / 2
+    long delayMillis = Math.max(silentMillis, context.estimates().delayMillis(voter, context.now()));
+    return !votes.metUndecided() && (votes.conflicts.isEmpty() || context.fitness(voter).keepsUp())
+        ? Math.max(tookMillis(context), delayMillis) > patienceMillis(context) / 2
         : isLate || silentMillis > tookMillis(context) + Voters.LAST_VOTE_MILLIS;
   }
 

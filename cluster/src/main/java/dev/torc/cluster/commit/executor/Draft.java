@@ -146,6 +146,11 @@ final class Draft {
     return pieces.isEmpty() && jobs.stream().anyMatch(job -> job.id().awaitsBatch());
   }
 
+  /** The most differences that one of its requests has met. */
+  int differences() {
+    return jobs.stream().mapToInt(job -> job.id().differences).max().orElse(0);
+  }
+
   /** The most failures of its requests. */
   int failures() {
     int most = 0;

@@ -86,7 +86,7 @@ final class Retries {
    * them may have been the source of the copy, if the votes keep lacking a yes.
    */
   private static List<NodeId> participants(Place place, Draft draft, Votes votes, EventContext context) {
-    boolean isFirst = draft.failures() < Executor.QUICK_FAILURES;
+    boolean isFirst = draft.differences() < Executor.QUICK_FAILURES;
     var all = RepairCoordination.participants(place, !isFirst, context);
     var prompt = all.stream().filter(node -> node.equals(context.self()) || votes.hasAnswered(node)).toList();
     return (isFirst || votes.holders() > 0) && place.hasMajority(prompt::contains) ? prompt : all;
@@ -171,7 +171,7 @@ final class Retries {
     // It would also begin a killed script again.
     boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads())
         || !execution.killed.isEmpty();
-    boolean hasMoved = execution.request.sending() == Request.Sending.FIRST && !execution.isAside
+    boolean hasMoved = execution.request.sending() != Request.Sending.NEARBY && !execution.isAside
         && !executor.hasAnchor(anchor);
     if (!own.isEmpty() && (least < anchor || hasMoved || leavesNearby(execution, own)) && !stays) {
       execution.answer(

@@ -117,6 +117,16 @@ final class Votes {
     return fenceMillis == 0 && failure.filter(it -> it.cause() == StoreAnswer.Cause.LATE).isPresent();
   }
 
+  /** Whether an undecided batch is in the way, at a key or with a request. */
+  boolean metUndecided() {
+    return !conflicts.stream().allMatch(Conflict::differs) || failure.filter(BatchAnswer.DECIDING::equals).isPresent();
+  }
+
+  /** Whether replicas have refused, and an outcome or a repair ends the reasons. */
+  boolean mayChange() {
+    return failure.map(BatchAnswer.DECIDING::equals).orElse(!conflicts.isEmpty());
+  }
+
   boolean hasNo() {
     return !no.isEmpty();
   }

@@ -35,7 +35,6 @@ final class Voting {
   private static final int MOST_CONFLICTS = 64;
   private static final long NO_BATCH = 0;
   private static final StoreAnswer YES = new BatchAnswer.Yes();
-  private static final StoreAnswer DECIDING = busy("the batch, or another one with its request, is being decided");
   private static final StoreAnswer UNSTAGED = busy("the replica lacks pieces of the batch, or takes no more");
   private static final StoreAnswer HELD_BACK = busy("a backup is being taken");
 
@@ -143,7 +142,7 @@ final class Voting {
     if (known != null) {
       return Optional.of(known.isLocking()
           ? forgetting.yes()
-          : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(DECIDING));
+          : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(BatchAnswer.DECIDING));
     }
     var refusal = refusal(batch, now);
     return refusal.isPresent() ? refusal : duplicate(batch);
@@ -259,7 +258,7 @@ final class Voting {
         if (isPassedOver(other, batch.header())) {
           entries.onPassedOver(other.id);
         }
-        return Optional.of(DECIDING);
+        return Optional.of(BatchAnswer.DECIDING);
       }
       if (other != null) {
         var committed = entries.row(other.id).map(Entry::decode);

@@ -39,6 +39,9 @@ public final class Routes {
   /** Requests are passed on for this time after a conflict, and after each one that another node has then executed. */
   private static final long RIVALRY_MILLIS = 1_000;
 
+  /** A node lags if its round trips exceed its remoteness by so much. It then declines the requests of its peers. */
+  private static final long LAG_MILLIS = ExecutorWatch.SILENT_MILLIS / 2;
+
   private static final int MOST_NOTES = 16_384;
   private static final long NOTE_MILLIS = 60_000;
 
@@ -93,7 +96,8 @@ public final class Routes {
     boolean lags = lags(anchor, context);
     Predicate<NodeId> isUsable = node -> lags
         ? isHeard(node, context)
-        : isTrusted(node, context) && (context.estimates().isStarved() || !hasBecomeFar(node, anchor, context));
+        : isTrusted(node, context) && (context.estimates().isStarved()
+            || !hasBecomeFar(node, anchor, ExecutorWatch.SILENT_MILLIS, context));
     return first(anchor, node -> !passedOver.contains(node) && isUsable.test(node), context);
   }
 
@@ -114,8 +118,7 @@ public final class Routes {
   }
 
   private static boolean lags(int anchor, boolean countsDeadLinks, EventContext context) {
-    long maxMillis = ExecutorWatch.SILENT_MILLIS / 2
-        + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
+    long maxMillis = LAG_MILLIS + Remoteness.maxMillis(context.fitness(context.self()).remoteness());
     var replicas = context.ring().preferenceList(anchor);
     int late = 0;
     for (int i = 0; i < replicas.owners(); i++) {
@@ -205,7 +208,7 @@ public final class Routes {
       return first(request.anchor(), node -> isHeard(node, context), context);
     }
     Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context)
-        && !hasBecomeFar(node, request.anchor(), context);
+        && !hasBecomeFar(node, request.anchor(), LAG_MILLIS, context);
     return switch (request.passing()) {
       case NEVER -> self;
       case ALLOWED -> context.now().steadyMillis() < rivalUntilMillis
@@ -258,19 +261,19 @@ public final class Routes {
 
   /**
    * Any two majorities share a node. So the way to a peer is at most the way from here to a majority, plus that peer's
-   * remoteness. If it is much longer, gossip has not reported the peer's new remoteness yet.
+   * remoteness. If it is longer by the margin, gossip has not reported the peer's new remoteness yet.
    */
-  private static boolean hasBecomeFar(NodeId node, int anchor, EventContext context) {
+  private static boolean hasBecomeFar(NodeId node, int anchor, long marginMillis, EventContext context) {
     ToLongFunction<NodeId> millis = to -> to.equals(context.self())
         ? 0
         : context.estimates().latestMillis(to, context.now());
-    if (millis.applyAsLong(node) < ExecutorWatch.SILENT_MILLIS) {
+    if (millis.applyAsLong(node) < marginMillis) {
       return false;
     }
     var owners = context.ring().preferenceList(anchor).owned().nodes();
     long toMajority = owners.stream().mapToLong(millis).sorted().skip(owners.size() / 2).findFirst().orElse(0);
     return millis.applyAsLong(node) >= toMajority + Remoteness.maxMillis(context.fitness(node).remoteness())
-        + ExecutorWatch.SILENT_MILLIS;
+        + marginMillis;
   }
 
   /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -14,6 +16,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.Test;
 /** An ordered request gets past one sick replica, also if the other two are far apart or unfit. */
 class StuckRequestTest {
   private static final Fitness REMOTE = Fitness.FIT.withRemoteness(3);
+  private static final long FETCHED_BYTES = 64 << 20;
 
   private final Schedule schedule = new Schedule().begin(3, false, "a").withQuickDisks();
   private final int[] nodes = schedule.replicas("a");
@@ -62,6 +66,54 @@ class StuckRequestTest {
   }
 
   @Test
+  void noFarVoteIsAwaitedIfANearReplicaHasTheRequestInAnUndecidedBatch() {
+    makeFar(nodes[2], 300);
+    schedule.prefer(nodes[2], nodes[2]);
+    schedule.hold(BatchStep.Prepare.class, nodes[2], nodes[1]);
+    long deadlineMillis = schedule.cluster.node(nodes[1]).moment().wallMillis() + schedule.timeoutMillis;
+    var increment = new Request.Once(SimPrograms.request("INCR a"), 7, deadlineMillis, Request.Sending.AGAIN);
+    schedule.send(nodes[2], increment);
+    schedule.pass(170);
+
+    schedule.prefer(nodes[1], nodes[1]);
+    var again = schedule.send(nodes[1], increment);
+    schedule.pass(100);
+    assertThat(schedule.count(Effect.Event.BATCH_ABORTED_UNANSWERED)).isPositive();
+    assertThat(again.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void noVoteIsAwaitedOverALinkThatHasJustBecomeLong() {
+    var merge = schedule.hold(StoreStep.Merge.class, nodes[0], nodes[1]);
+    schedule.set(nodes[0], "a", "5").outcome();
+    merge.drop();
+    makeFarJustNow(nodes[2], 300);
+
+    var sent = schedule.sendAlone(nodes[0], "INCR a");
+    schedule.pass(60);
+    assertThat(schedule.count(Effect.Event.BATCH_ABORTED_DIFFERING)).isPositive();
+    assertThat(sent.reply()).isEqualTo(":6");
+  }
+
+  @Test
+  void theFirstRepairAfterSeveralLocksDoesNotWaitForAFarReplica() {
+    makeFar(nodes[2], 300);
+    var looks = looksAt(nodes[2]);
+    claimAt(List.of(Schedule.key("a")), nodes[0], nodes[1]);
+    var sent = schedule.send(nodes[0], "INCR a");
+    schedule.passUntil(() -> schedule.count(Effect.Event.BATCH_ABORTED_LOCKED) == 2);
+    var votes = schedule.hold(BatchStep.Prepare.class, nodes[0], nodes[0], nodes[1]);
+    votes.awaitOne();
+    claimAt(List.of(), nodes[0], nodes[1]);
+    schedule.set(nodes[1], "a", "5").outcome();
+    votes.release();
+
+    assertThat(sent.reply()).isEqualTo(":6");
+    assertThat(schedule.count(Effect.Event.BATCH_ABORTED_DIFFERING)).isPositive();
+    assertThat(looks).isEmpty();
+  }
+
+  @Test
   void aRepairWithADeadReplicaGivesWayToOneWithAnUnfitVoter() {
     schedule.hold(StoreStep.class, nodes[0], nodes[2]);
     assertThat(schedule.send(nodes[0], "RPUSH a x").reply()).isEqualTo(":1");
@@ -83,8 +135,7 @@ class StuckRequestTest {
     var sent = schedule.send(nodes[0], "INCR a");
     votes.awaitOne();
     schedule.set(nodes[1], "a", "5").outcome();
-    var looks = schedule.watch((node, effect) -> isFor(nodes[2], effect)
-        && SimNode.stepOf(effect).filter(StoreStep.Look.class::isInstance).isPresent());
+    var looks = looksAt(nodes[2]);
     votes.release();
 
     assertThat(sent.reply()).isEqualTo(":6");
@@ -126,6 +177,39 @@ class StuckRequestTest {
 
     assertThat(schedule.send(nodes[1], "INCR a").reply()).isEqualTo(":1");
     assertThat(forwards).isEmpty();
+  }
+
+  /** That node would decline it, a long round trip later. */
+  @Test
+  void aSubstitutePassesNoRequestBackToANodeThatLags() {
+    makeFar(nodes[0], 150);
+    publish(nodes[0], Fitness.FIT);
+    schedule.prefer(nodes[2], nodes[1]);
+    var substitute = schedule.cluster.node(nodes[1]);
+    substitute.coordinator().executor().routes().onConflict(substitute.moment());
+    var forwards = forwardsTo(nodes[0]);
+
+    assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":1");
+    assertThat(forwards).isEmpty();
+  }
+
+  /** Otherwise two event loops of one node abort each other's batches. */
+  @Test
+  void aRepeatedRequestFollowsItsAnchorToAnotherEventLoopAfterAConflict() {
+    schedule.cluster.node(nodes[0]).pause();
+    var votes = schedule.hold(BatchStep.Prepare.class, nodes[1]);
+    var redirected = schedule.watch((node, effect) -> effect instanceof Effect.Answer it
+        && it.message() instanceof PeerMessage.Forwarded answer && answer.outcome() instanceof Outcome.Redirected);
+    var sent = schedule.send(nodes[2], "INCR a");
+    votes.awaitOne();
+    schedule.set(nodes[2], "a", "5").outcome();
+    var executor = schedule.cluster.node(nodes[1]).coordinator().executor();
+    executor.share((Schedule.key("a").slot() + 1) % 2, 2, () -> 2, FETCHED_BYTES);
+    votes.release();
+
+    schedule.passUntil(() -> !redirected.isEmpty());
+    executor.share(0, 1, () -> 1, FETCHED_BYTES);
+    assertThat(sent.reply()).isEqualTo(":6");
   }
 
   @Test
@@ -172,9 +256,7 @@ class StuckRequestTest {
     schedule.sendAlone(nodes[0], "INCR a").reply();
     var prepares = schedule.watch((node, effect) -> isFor(nodes[2], effect)
         && SimNode.stepOf(effect).filter(BatchStep.Prepare.class::isInstance).isPresent());
-    var other = schedule.cluster.node(nodes[1]);
-    var claim = new BatchStep.Claim(1, 1, 1, List.of(Schedule.key("a")), 300);
-    other.perform(new Effect.Store(0, claim, false));
+    claimAt(List.of(Schedule.key("a")), nodes[1]);
 
     assertThat(schedule.sendAlone(nodes[0], "INCR a").reply()).isEqualTo(":3");
     assertThat(schedule.count(Effect.Event.BATCH_ABORTED_LOCKED)).isGreaterThan(3);
@@ -182,12 +264,32 @@ class StuckRequestTest {
   }
 
   private void makeFar(int far, long roundTripMillis) {
+    setDistance(far, roundTripMillis);
+    schedule.pass(10_000);
+  }
+
+  /** The peers have had a late ping, but their estimates of the distance have not changed. */
+  private void makeFarJustNow(int far, long roundTripMillis) {
+    setDistance(far, roundTripMillis);
+    var id = schedule.cluster.node(far).id();
+    schedule.passUntil(() -> IntStream.of(nodes).filter(node -> node != far).mapToObj(schedule.cluster::node)
+        .allMatch(node -> node.coordinator().estimates().latestMillis(id, node.moment()) >= roundTripMillis));
+    schedule.pass(roundTripMillis);
+  }
+
+  private void setDistance(int far, long roundTripMillis) {
     for (int node : nodes) {
       if (node != far) {
         schedule.cluster.network().setDistance(far, node, roundTripMillis, 0);
       }
     }
-    schedule.pass(10_000);
+  }
+
+  /** Another executor claims the keys for 300 ms, instead of those that it has claimed before. */
+  private void claimAt(List<Key> keys, int... replicas) {
+    for (int replica : replicas) {
+      schedule.cluster.node(replica).perform(new Effect.Store(0, new BatchStep.Claim(1, 1, 1, keys, 300), false));
+    }
   }
 
   private void publish(int of, Fitness fitness) {
@@ -198,6 +300,11 @@ class StuckRequestTest {
   private List<Effect> forwardsTo(int to) {
     return schedule
         .watch((node, effect) -> isFor(to, effect) && ((Effect.Send) effect).message() instanceof PeerMessage.Forward);
+  }
+
+  private List<Effect> looksAt(int replica) {
+    return schedule.watch((node, effect) -> isFor(replica, effect)
+        && SimNode.stepOf(effect).filter(StoreStep.Look.class::isInstance).isPresent());
   }
 
   private boolean isFor(int to, Effect effect) {
