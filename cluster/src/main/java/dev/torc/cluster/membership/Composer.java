@@ -15,6 +15,7 @@ import dev.torc.cluster.wire.gossip.GossipCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 
@@ -164,6 +165,7 @@ final class Composer {
     var beats = new ArrayList<MemberDigest>();
     var entries = new Entries(room);
     entries.add(table.self());
+    syn.entries().stream().limit(1).flatMap(sender -> successorOf(sender.digest()).stream()).forEach(entries::add);
     for (MemberDigest theirs : syn.digests()) {
       Member mine = table.member(theirs.id());
       if (isLacking(theirs)) {
@@ -183,6 +185,14 @@ final class Composer {
       addUnmentioned(entries, syn);
     }
     return new Ack(config.cluster(), table.view(), votes, entries.list, beats, wants);
+  }
+
+  /**
+   * The entry of a later process with the identity of the sender. The members send their gossip to that one. So the
+   * sender must get it with the answer that shows it a live peer, or it would serve from its outdated disk.
+   */
+  Optional<Member> successorOf(MemberDigest sender) {
+    return Optional.ofNullable(table.member(sender.id())).filter(known -> known.generation() > sender.generation());
   }
 
   /** Asks for the entries that the sender has and this node lacks. */

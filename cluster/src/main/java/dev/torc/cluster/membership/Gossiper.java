@@ -297,6 +297,7 @@ public final class Gossiper {
   /** Votes come last, because a later heartbeat in the same message refutes them. */
   private void onBeat(Beat beat, Contact from, CurrentEvent event) {
     learnEntries(beat.entries(), event);
+    composer.successorOf(beat.sender()).ifPresent(later -> sendWanted(List.of(later.id()), from, event));
     watchClock(beat.sender(), beat.wallMillis(), beat.digests(), from, event);
     fetchIfLater(beat.epoch(), from, event);
     var want = composer.want(beat);

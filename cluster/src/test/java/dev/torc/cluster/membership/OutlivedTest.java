@@ -3,10 +3,16 @@ package dev.torc.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.membership.GossipEffect.Outlived;
+import dev.torc.cluster.membership.GossipEffect.SendGossip;
+import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.GossipMessage.Ack2;
+import dev.torc.cluster.message.GossipMessage.Beat;
+import dev.torc.cluster.message.GossipMessage.Syn;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.Member;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A node starts on data that is older than what its peers know of it. */
@@ -24,6 +30,29 @@ class OutlivedTest {
       assertThat(node.gossiper.onGossip(new Ack2("c", List.of(later)), GossipNet.ELSEWHERE, node.moment())).isEmpty();
       assertThat(node.gossiper.onTick(node.moment().plus(10_000))).isEmpty();
     }
+  }
+
+  /** Its peers gossip with its successor. Their answers are all that it gets. */
+  @Test
+  void theFirstAnswerTellsANodeThatItIsOutlived() {
+    for (var kind : List.of(Syn.class, Beat.class)) {
+      var net = GossipNet.formed(2, 3, 10_000);
+      GossipNet.Node node = net.nodes.get(0);
+      GossipNet.Node peer = net.nodes.get(1);
+      var later = new Ack2("c", List.of(node.gossiper.self().withGeneration(9)));
+      peer.gossiper.onGossip(later, GossipNet.ELSEWHERE, peer.moment());
+
+      var sent = IntStream.range(0, 200).boxed()
+          .flatMap(tick -> messages(node.gossiper.onTick(node.moment().plus(100L * tick)))).filter(kind::isInstance)
+          .findFirst().orElseThrow();
+      var answer = messages(peer.gossiper.onGossip(sent, GossipNet.ELSEWHERE, peer.moment())).findFirst();
+      assertThat(node.gossiper.onGossip(answer.orElseThrow(), GossipNet.ELSEWHERE, node.moment().plus(20_000)))
+          .containsExactly(new Outlived(9));
+    }
+  }
+
+  private static Stream<GossipMessage> messages(List<GossipEffect> effects) {
+    return effects.stream().filter(SendGossip.class::isInstance).map(effect -> ((SendGossip) effect).message());
   }
 
   @Test
