@@ -40,6 +40,7 @@ public final class LinkWatch {
     this.heardMicros = nowMicros;
     this.tickMicros = nowMicros;
     onReceiving(0);
+    estimates.onNoPingOpen(peer);
   }
 
   public void onBytes(long nowMicros) {
@@ -64,6 +65,7 @@ public final class LinkWatch {
       estimates.onRoundTrip(peer, nowMicros - pingMicros);
     }
     isPinging = false;
+    estimates.onNoPingOpen(peer);
   }
 
   /** Called at each tick of the event loop. The time of a pause of this node is no silence. */
@@ -74,7 +76,7 @@ public final class LinkWatch {
     }
     tickMicros = nowMicros;
     if (isPinging) {
-      estimates.onPingOpen(peer, isMeasuring ? nowMicros - pingMicros : 0);
+      estimates.onPingOpen(peer, isMeasuring ? nowMicros - pingMicros : 0, now);
       return nowMicros - heardMicros > DEAD_AFTER_MICROS ? Action.CLOSE : Action.NONE;
     }
     if (nowMicros - pingMicros < PING_EVERY_MICROS

@@ -27,6 +27,8 @@ final class PeerEstimate {
   Probation probation;
   /** The time of the last ping, or the age of the open one if that is longer. */
   long latestPingMicros;
+  /** The longest wait for a byte while the present ping is open. */
+  long quietOfPingMillis;
   /** Of its answers that have not arrived whole. */
   long receivingBytes;
   /** When its ledger or one of its executors has last answered. */

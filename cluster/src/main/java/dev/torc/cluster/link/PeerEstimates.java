@@ -179,8 +179,14 @@ public final class PeerEstimates {
   }
 
   /** A ping has had no answer for this time. */
-  public void onPingOpen(NodeId peer, long micros) {
-    of(peer).latestPingMicros = Math.max(of(peer).latestPingMicros, micros);
+  void onPingOpen(NodeId peer, long micros, Moment now) {
+    var estimate = of(peer);
+    estimate.latestPingMicros = Math.max(estimate.latestPingMicros, micros);
+    estimate.quietOfPingMillis = Math.max(estimate.quietOfPingMillis, quietMillis(peer, now));
+  }
+
+  void onNoPingOpen(NodeId peer) {
+    of(peer).quietOfPingMillis = 0;
   }
 
   /**
@@ -192,9 +198,13 @@ public final class PeerEstimates {
         of(node).latestPingMicros / 1_000 - 2 * of(node).distanceMillis() - slackMillis());
   }
 
-  /** The round trip at this moment, by the latest ping or by the wait for a byte, without the slack. */
+  /**
+   * The round trip at this moment, by the latest ping or by the wait for a byte, without the slack. That wait counts
+   * until the ping is answered, because other bytes may have left the peer before its link became long.
+   */
   public long latestMillis(NodeId node, Moment now) {
-    return Math.max(quietMillis(node, now), of(node).latestPingMicros / 1_000) - slackMillis();
+    long quietMillis = Math.max(quietMillis(node, now), of(node).quietOfPingMillis);
+    return Math.max(quietMillis, of(node).latestPingMicros / 1_000) - slackMillis();
   }
 
   /** The round-trip time of the network alone. It is 0 for this node, and before the first ping. */

@@ -59,6 +59,19 @@ class LinkWatchTest {
   }
 
   @Test
+  void aWaitForBytesCountsAsTheLatestRoundTripUntilThePong() {
+    pass(TICK_MILLIS);
+    watch.onPong(1_000 * millis);
+    estimates.onAsked(PEER, false, millis);
+    assertThat(pass(150)).containsExactly(Action.PING);
+
+    watch.onBytes(1_000 * millis);
+    assertThat(estimates.latestMillis(PEER, new Moment(millis, millis))).isEqualTo(150);
+    watch.onPong(1_000 * millis);
+    assertThat(estimates.latestMillis(PEER, new Moment(millis, millis))).isEqualTo(150 - LinkWatch.PROBE_AFTER_MILLIS);
+  }
+
+  @Test
   void aPauseOfThisNodeIsNeitherSilenceNorARoundTrip() {
     pass(TICK_MILLIS);
     millis += 60_000;
