@@ -189,7 +189,7 @@ final class Retries {
     execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
     var repair = own.stream().map(it -> repairs.get(it.key())).filter(Objects::nonNull).findFirst();
     if (repair.isPresent()) {
-      await(repair.get(), execution, context);
+      await(repair.get(), execution, votes, context);
     } else if (execution.failures > Executor.QUICK_FAILURES && !(hasShrunk && own.isEmpty())) {
       execution.pause(random.nextLong(), context);
     }
@@ -208,10 +208,11 @@ final class Retries {
   }
 
   /**
-   * Two other replicas may be equal already, so the first attempts do not wait for the end of the repair. A long repair
-   * is of a large collection. Further attempts would only slow it down, and the request gets the time for it.
+   * Two other replicas may be equal already, so the first attempts do not wait for the end of the repair, nor for a
+   * replica that has not voted. A long repair is of a large collection. Further attempts would only slow it down, and
+   * the request gets the time for it.
    */
-  private static void await(Repair repair, Execution execution, EventContext context) {
+  private static void await(Repair repair, Execution execution, Votes votes, EventContext context) {
     long tookMillis = context.now().steadyMillis() - repair.begunMillis;
     execution.differences++;
     execution.stage = Execution.Stage.PAUSED;
@@ -219,7 +220,8 @@ final class Retries {
         && tookMillis > context.config().timeoutMillis() / 4;
     repair.waiting.add(execution);
     if (!execution.awaitsRepair || !execution.mayTakeLonger()) {
-      context.wakeAfter(execution, execution.failures == 1 ? 0 : execution.hedgeMillis(repair.replicas, 0, context));
+      var prompt = repair.replicas.stream().filter(votes::hasAnswered).toList();
+      context.wakeAfter(execution, execution.failures == 1 ? 0 : execution.hedgeMillis(prompt, 0, context));
     }
   }
 

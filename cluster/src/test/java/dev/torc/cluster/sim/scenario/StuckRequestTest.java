@@ -114,6 +114,27 @@ class StuckRequestTest {
   }
 
   @Test
+  void theNextAttemptDoesNotWaitForTheFarReplicaOfARepair() {
+    makeFar(nodes[2], 300);
+    var looks = looksAt(nodes[2]);
+    var sent = schedule.send(nodes[0], "INCR a");
+    for (int attempt : List.of(1, 2, 3)) {
+      var votes = schedule.hold(BatchStep.Prepare.class, nodes[0]);
+      votes.awaitOne();
+      schedule.set(nodes[1], "a", String.valueOf(attempt)).outcome();
+      // The timer of the pause before this attempt must not end the next one.
+      schedule.pass(70);
+      votes.release();
+      schedule.passUntil(() -> schedule.count(Effect.Event.BATCH_ABORTED_DIFFERING) == attempt);
+    }
+
+    schedule.pass(200);
+    assertThat(looks).isNotEmpty();
+    assertThat(sent.isAnswered()).isTrue();
+    assertThat(sent.reply()).isEqualTo(":4");
+  }
+
+  @Test
   void aRepairWithADeadReplicaGivesWayToOneWithAnUnfitVoter() {
     schedule.hold(StoreStep.class, nodes[0], nodes[2]);
     assertThat(schedule.send(nodes[0], "RPUSH a x").reply()).isEqualTo(":1");
