@@ -48,6 +48,8 @@ final class FetchCoordination extends CompositeCoordination {
 
   private final Deque<Need> waiting;
   private final List<Need> asked = new ArrayList<>();
+  /** The operations that ask replicas for it. They end with it. */
+  private final List<Coordination> looks = new ArrayList<>();
 
   /** The pages of small collections, which no run has asked for, with their thresholds. */
   private final Map<Need, Integer> unneeded = new LinkedHashMap<>(0);
@@ -99,11 +101,12 @@ final class FetchCoordination extends CompositeCoordination {
       switch (asked.getLast()) {
         case Need.Look look -> {
           openValueBytes += look.valueBytes();
-          context.open(new ReplicaLook(new StoreStep.Look(look.key(), look.selected(), threshold(look)),
+          open(new ReplicaLook(new StoreStep.Look(look.key(), look.selected(), threshold(look)),
               look.valueBytes(), executor, later -> later.isOpen(this) ? Optional.of(holder(later)) : Optional.empty(),
-              (seen, later) -> seen.ifPresentOrElse(it -> onSeen(look, it, later), () -> onUnseen(look, later))));
+              (seen, later) -> seen.ifPresentOrElse(it -> onSeen(look, it, later), () -> onUnseen(look, later))),
+              context);
         }
-        case Need.Load load -> context.open(new Load(load.key()));
+        case Need.Load load -> open(new Load(load.key()), context);
         case Need.Keys keys -> context.open(
             new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE,
                 keys.pattern(), listingLevel(context)),
@@ -111,6 +114,11 @@ final class FetchCoordination extends CompositeCoordination {
         case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
       }
     }
+  }
+
+  private void open(Coordination look, EventContext context) {
+    looks.add(look);
+    context.open(look);
   }
 
   /** A local level is that of the client's data centre, which may not be this node's. */
@@ -209,6 +217,7 @@ final class FetchCoordination extends CompositeCoordination {
   private void finish(Optional<Outcome.Refused> failure, EventContext context) {
     if (context.isOpen(this)) {
       waiting.clear();
+      looks.stream().filter(context::isOpen).forEach(context::end);
       context.end(this);
       ended.on(failure, context);
     }
