@@ -3,6 +3,7 @@ package dev.torc.cluster.path;
 import dev.torc.cluster.commit.execution.MergedRun;
 import dev.torc.cluster.commit.execution.Need;
 import dev.torc.cluster.commit.execution.ValueBlocks;
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -222,7 +223,7 @@ final class MergedCommands {
           long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
           by.memory().charge((found.record().elements().size() + listed) * AnswerSizes.ELEMENT_BYTES);
           run.onFound(look, found).ifPresent(following::add);
-        } else if (look.isCount() && writesWithoutCount(command)) {
+        } else if (look.isCount() && writesWithoutCount(command) && !isLate(look, outcomes[i])) {
           run.onUncounted(look);
         } else {
           reply.accept(OutcomeReplies
@@ -237,5 +238,9 @@ final class MergedCommands {
       }
     }
 
+    /** Replicas that are up may answer the write in time. Its reply would then be wrong without a need. */
+    private boolean isLate(Need.Look look, Outcome outcome) {
+      return Refusals.isLateRead(outcome) && requests.reachesMajority(look.key());
+    }
   }
 }

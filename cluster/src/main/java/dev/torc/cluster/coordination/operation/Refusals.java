@@ -59,6 +59,12 @@ public final class Refusals {
         "read level " + level + " needs " + required + " replicas, " + answered + " answered" + within);
   }
 
+  /** Whether it is a {@link #readAnswers} after the timeout. Otherwise the replicas have refused, or are down. */
+  public static boolean isLateRead(Outcome outcome) {
+    return outcome instanceof Outcome.Refused it && it.reason() == Reason.READ_LEVEL
+        && it.detail().contains(" answered in ");
+  }
+
   /** Why no number of live nodes can satisfy these terms; empty if it is possible. */
   public static Optional<Outcome> badLevel(Terms terms, boolean reads, EventContext context) {
     int replicas = terms.replicas() == 0 ? context.ring().replicas() : terms.replicas();
