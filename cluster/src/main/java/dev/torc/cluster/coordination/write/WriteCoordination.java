@@ -76,7 +76,7 @@ import java.util.Optional;
  */
 public final class WriteCoordination extends Coordination {
   private enum Phase {
-    /** An increment depends on the value. So it waits for the batches that lock its key in the own store. */
+    /** The reply depends on the value. So the write waits for the batches that lock its key in the own store. */
     WAITING,
     PUTTING,
     READING,
@@ -106,6 +106,9 @@ public final class WriteCoordination extends Coordination {
   /** Whether it is made for a plain {@code SET}. The second write of a cover is, although it has a context. */
   private boolean isSet;
 
+  /** Whether it begins with {@link Phase#WAITING}. */
+  private boolean awaitsLocks;
+
   /** Whether the own store has not seen the record. */
   private boolean isLent;
   /** Null unless its lender has yet to acknowledge the record. */
@@ -127,10 +130,17 @@ public final class WriteCoordination extends Coordination {
     super(target, write.terms().timeoutMillis());
     this.write = write;
     this.isSet = write.onlySets();
+    this.awaitsLocks = write.content().isIncrement() || deletesValueOfBatch(write);
     this.replicas = context.replicas(write.key(), write.terms());
     this.counting = ReplicaOrder.counted(replicas, write.level(), context);
     this.replication = newReplication(context);
     allowFor(write.valueBytes(), write.terms(), context.config());
+  }
+
+  /** That batch may have answered its client before this store has merged it. */
+  private static boolean deletesValueOfBatch(Request.Write write) {
+    return write.content().isTombstone()
+        && write.causality().context().filter(it -> it.version().indexOf(Dot.BATCHES) >= 0).isPresent();
   }
 
   /**
@@ -157,6 +167,7 @@ public final class WriteCoordination extends Coordination {
       EventContext context) {
     var made = new WriteCoordination(second, target, context);
     made.isSet = first.onlySets();
+    made.awaitsLocks = false;
     return made;
   }
 
@@ -191,7 +202,7 @@ public final class WriteCoordination extends Coordination {
       finish(refusal(Long.bitCount(live), context), context);
     } else if (dot != null) {
       send(context);
-    } else if (write.content().isIncrement() && replicas.contains(context.self())) {
+    } else if (awaitsLocks && replicas.contains(context.self())) {
       phase = Phase.WAITING;
       context.ask(this, context.self(), new StoreStep.Fetch(write.key(), 0));
     } else {
