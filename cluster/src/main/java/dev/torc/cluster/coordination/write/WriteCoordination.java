@@ -25,6 +25,7 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.Decimal;
 import java.util.Optional;
@@ -66,8 +67,8 @@ import java.util.Optional;
  *
  * <p>
  * <b>An increment</b> of a counter that merges ({@link dev.torc.cluster.version.Counter}) is never made again after it
- * was stamped, because it would count twice. Nothing can hide it. Its answer contains the counts that the acknowledging
- * replicas held.
+ * was stamped, because it would count twice. Only a text can hide it. Its answer contains the counts that the
+ * acknowledging replicas held.
  *
  * <p>
  * <b>Replicas that are down or silent</b> get hints ({@link WriteReplication}). So the operation can stay open after
@@ -585,17 +586,16 @@ public final class WriteCoordination extends Coordination {
   }
 
   private void conclude(EventContext context) {
-    if (!replied && replication.quorum().verdict() == Quorum.Verdict.REACHED && before.isUnseen()
-        && write.causality().context().isEmpty()) {
+    boolean mayRepeat = !replied && !write.content().isIncrement()
+        && replication.quorum().verdict() == Quorum.Verdict.REACHED;
+    if (mayRepeat && before.isUnseen() && write.causality().context().isEmpty()) {
       var kept = place.share();
       context.end(this);
       context.open(new CoverCoordination(write.within(restMillis(write.key(), context)), written(), kept,
           phase == Phase.REPLICATING_ABOVE, target()));
       return;
     }
-    if (!replied && phase == Phase.REPLICATING && !write.content().isIncrement()
-        && replication.quorum().verdict() == Quorum.Verdict.REACHED
-        && before.isLaterThan(dot)) {
+    if (mayRepeat && phase == Phase.REPLICATING && before.isLaterThan(dot)) {
       // The answers about hints on this node would look like those of the next steps.
       if (replication.awaitsOwnStore()) {
         context.dropCalls(this);
@@ -639,12 +639,17 @@ public final class WriteCoordination extends Coordination {
 
   /**
    * If another client has replaced or deleted the counter meanwhile, the answer is the increment alone. The value of a
-   * batch contains the counts that it replaces, so it is the answer too.
+   * batch contains the counts that it replaces, so it is the answer too. A text that this store had missed hides the
+   * count, so the key keeps its value.
    */
   private Outcome counted(EventContext context) {
-    var whole = record.merge(counts).latestLive(context.now().wallMillis())
-        .filter(it -> it.content().isCount()
-            || it.dot().actor() == Dot.BATCHES && Decimal.parse(it.content().value()).isPresent());
+    var merged = record.merge(counts);
+    var shown = merged.latestLive(context.now().wallMillis());
+    if (merged.hasCounts() && shown.filter(it -> it.content().number().isEmpty()).isPresent()) {
+      return new Outcome.NotIncremented(Errors.NOT_AN_INTEGER);
+    }
+    var whole = shown.filter(it -> it.content().isCount()
+        || it.dot().actor() == Dot.BATCHES && Decimal.parse(it.content().value()).isPresent());
     var number = Decimal.parse(whole.map(Sibling::content).orElse(write.content()).value());
     return new Outcome.Incremented(number.orElseThrow(), record.version(), replication.holders());
   }
