@@ -172,12 +172,17 @@ final class Operator {
 
   /** A cluster that was founded by mistake reaches a later epoch than the first one. */
   private void makeUsers() {
-    var stranger = members.stream().filter(it -> it.node != null && it.node.cluster() != site.cluster).findFirst();
-    for (int user = 0; stranger.isPresent() && stranger.get().node != null && user <= site.latest().epoch(); user++) {
+    var stranger = members.stream().filter(this::isStranger).findFirst();
+    for (int user = 0; stranger.filter(this::isStranger).isPresent() && user <= site.latest().epoch(); user++) {
       stranger.get().node.topologies.change(
           new OperatorChange.ChangeUsers(new UserChange.Set(Bytes.of("user" + user), List.of(), false)), any -> {});
       kernel.runUntil(kernel.now() + 50);
     }
+  }
+
+  /** A stranger may join the first cluster at any time. Each further user would then raise the epoch of that one. */
+  private boolean isStranger(Machine machine) {
+    return machine.node != null && machine.node.cluster() != site.cluster;
   }
 
   /** All peers have seen the node run beyond its snapshot. Otherwise no node can know that it is one. */
