@@ -30,7 +30,12 @@ final class Headers {
       patience = Math.clamp(draft.leftMillis(context) / 6, LEAST_PATIENCE_MILLIS, StagingCoordination.SILENT_MILLIS)
           + networkMillis;
     }
-    patience <<= Math.clamp(draft.failures() - Executor.QUICK_FAILURES, 0, 2);
+    if (draft.failures() > Executor.QUICK_FAILURES) {
+      // More time than the requests have helps none, and a lost outcome would lock the keys for all of it.
+      long maxMillis = Math.max(context.config().timeoutMillis(), draft.leftMillis(context));
+      patience = Math.max(patience,
+          Math.min(patience << Math.min(draft.failures() - Executor.QUICK_FAILURES, 2), maxMillis));
+    }
     return new BatchHeader(id, context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1), deadline,
         keep, patience, draft.places, voters);
   }

@@ -15,6 +15,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.topology.OperatorChange;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +67,29 @@ class LockDurationTest {
     long stoppedMillis = test.cluster.kernel().now();
     assertThat(test.get(replicas[1], KEY).reply()).isEqualTo("7");
     assertThat(test.cluster.kernel().now() - stoppedMillis).isLessThan(headers.getLast().patienceMillis() / 2);
+  }
+
+  @Test
+  void repeatedFailuresAfterSlowVotesLockNoKeyBeyondTheTwoTimeoutsOfARequest() {
+    var test = new Schedule();
+    test.timeoutMillis = 1_000;
+    test.begin(3, false, KEY);
+    int[] replicas = test.replicas(KEY);
+    for (long diskMillis : new long[] {20, 50, 100, 200, 200}) {
+      test.cluster.nodes().forEach(node -> node.disk().take(diskMillis));
+      test.sendAlone(replicas[0], "INCR " + KEY).outcome();
+    }
+    // A node that has just been slow gives its requests more time.
+    test.withQuickDisks().pass(60_000);
+    var patienceMillis = new ArrayList<Long>();
+    test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare it
+        && patienceMillis.add(it.batch().header().patienceMillis()));
+    var claim = new BatchStep.Claim(1, 1, 1, List.of(Schedule.key(KEY)), 300);
+    test.cluster.nodes().forEach(node -> node.perform(new Effect.Store(0, claim, false)));
+
+    assertThat(test.sendAlone(replicas[0], "INCR " + KEY).reply()).isEqualTo(":6");
+    assertThat(patienceMillis.getLast()).isGreaterThan(patienceMillis.getFirst())
+        .isLessThanOrEqualTo(2 * test.timeoutMillis);
   }
 
   /** Next owners accept nothing while they copy the slot. */
