@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.engine.Rot;
+import dev.torc.engine.OpenFiles;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.Boot;
 import dev.torc.engine.config.WriteSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -93,7 +93,7 @@ class LostCacheTest {
         actor = Scratch.write(store, "k", "v" + i).dot().actor();
       }
       database.onSecond();
-      copy(directory, onDisk);
+      OpenFiles.copy(directory, onDisk);
       for (int i = 0; i < 500; i++) {
         Scratch.write(store, "k", "w" + i);
       }
@@ -123,13 +123,5 @@ class LostCacheTest {
 
   private Database open(WriteSync sync) {
     return Database.open(Scratch.config(directory).withWriteSync(sync), Scratch.host(boot, 1));
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      for (var file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
-      }
-    }
   }
 }

@@ -3,6 +3,7 @@ package dev.torc.engine.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.engine.OpenFiles;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.files.DatabaseFiles;
 import dev.torc.engine.files.NativeLibrary;
@@ -42,19 +43,11 @@ class DamagedHeadTest {
     try (var tables = Tables.open(running, config)) {
       tables.putMeta(KEY, VALUE);
       tables.sync();
-      copy(running, place);
+      OpenFiles.copy(running, place);
     }
     log = new DatabaseFiles(place).logs().getLast();
     whole = Files.readAllBytes(log);
     assertThat(whole).isNotEmpty();
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (var files = Files.list(from)) {
-      for (var file : files.toList()) {
-        Files.copy(file, to.resolve(file.getFileName()));
-      }
-    }
   }
 
   /** Fills the rest of the block and one more, so that a head follows the last record and another begins a block. */
@@ -91,7 +84,7 @@ class DamagedHeadTest {
 
   @Test
   void theLogMayBeInAnotherDirectoryThanTheManifest(@TempDir Path view) throws IOException, RocksDBException {
-    copy(place, view);
+    OpenFiles.copy(place, view);
     Files.delete(view.resolve(log.getFileName()));
     tear(log, RECYCLED_LAST);
     try (var tables = Tables.openForReading(view, config, true,
