@@ -70,7 +70,7 @@ class LockDurationTest {
   }
 
   @Test
-  void repeatedFailuresAfterSlowVotesLockNoKeyBeyondTheTwoTimeoutsOfARequest() {
+  void repeatedFailuresRaiseThePatienceToAtMostTwoTimeouts() {
     var test = new Schedule();
     test.timeoutMillis = 1_000;
     test.begin(3, false, KEY);
