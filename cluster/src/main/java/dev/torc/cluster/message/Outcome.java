@@ -64,7 +64,11 @@ public sealed interface Outcome {
    */
   record Incremented(long number, VersionVector version, int replicas) implements Outcome {}
 
-  /** @param error Redis's text with its code, for a value to which nothing can be added */
+  /**
+   * A coordinator that had missed the value has stored the count.
+   *
+   * @param error Redis's text with its code, for a value to which nothing can be added
+   */
   record NotIncremented(String error) implements Outcome {}
 
   /**

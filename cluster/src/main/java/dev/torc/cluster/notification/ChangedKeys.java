@@ -27,8 +27,7 @@ public record ChangedKeys(List<Bytes> names, boolean isEverything, boolean isSet
    * @param replicas the number of replicas of a key with these terms
    */
   public static ChangedKeys of(Request request, Outcome outcome, boolean usesAnyKey, ToIntFunction<Terms> replicas) {
-    if (outcome instanceof Outcome.Refused || outcome instanceof Outcome.NotIncremented
-        || outcome instanceof Outcome.Swapped swapped && !swapped.isDone()
+    if (outcome instanceof Outcome.Refused || outcome instanceof Outcome.Swapped swapped && !swapped.isDone()
         || outcome instanceof Outcome.Replaced replaced && replaced.written().isEmpty()) {
       return NONE;
     }

@@ -12,6 +12,7 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,12 @@ class ChangedKeysTest {
     assertThat(of(SET, new Outcome.Written(new Dot(1, 1), false, Context.NOTHING, 1), false)).isEqualTo(only(A, false));
     assertThat(of(SET, UNCERTAIN, false)).isEqualTo(only(A, false));
     assertThat(of(SET, new Outcome.Refused(Outcome.Reason.BUSY, ""), false).isEmpty()).isTrue();
+  }
+
+  @Test
+  void aRefusedIncrementMayHaveLeftItsCountOnAReplica() {
+    var increment = Asked.write(A, Content.adding(1), Level.QUORUM);
+    assertThat(of(increment, new Outcome.NotIncremented(Errors.NOT_AN_INTEGER), false)).isEqualTo(only(A, false));
   }
 
   @Test
