@@ -79,6 +79,7 @@ public final class ReadCoordination extends ReplicaCoordination {
   /** The sources that hold the merged record; null until that record is final. */
   private Quorum upToDate;
   private boolean replied;
+  private boolean onlyRepairs;
 
   /** The limit that a replica has named in its refusal; null if there was none. */
   private String limit;
@@ -104,6 +105,13 @@ public final class ReadCoordination extends ReplicaCoordination {
     var again = new ReadCoordination(read, target, context);
     again.collection.isAfterWhole = true;
     return again;
+  }
+
+  /** A read whose answer nobody gets. What a batch writes later needs no repair, so the read waits for no lock. */
+  static ReadCoordination onlyRepairing(Request.Read read, ReplyTarget target, EventContext context) {
+    var repair = new ReadCoordination(read, target, context);
+    repair.onlyRepairs = true;
+    return repair;
   }
 
   // Step 1: ask.
@@ -173,6 +181,9 @@ public final class ReadCoordination extends ReplicaCoordination {
   /** With an even N, a read of half of the replicas meets each majority. So it waits while all of them are live. */
   @Override
   public long lockPatienceMillis(EventContext context) {
+    if (onlyRepairs) {
+      return 0;
+    }
     boolean isHalf = !read.level().isLocal() && 2 * answers.required() == replicas.owners();
     if (isHalf && order.live() == order.size()) {
       return Long.MAX_VALUE;
@@ -479,6 +490,7 @@ public final class ReadCoordination extends ReplicaCoordination {
   private void beginAgain(EventContext context) {
     context.end(this);
     var again = new ReadCoordination(sameRead(context), target(), context);
+    again.onlyRepairs = onlyRepairs;
     again.sources.onKnown(merged.version());
     again.collection.knownDeletion = collection.knownDeletion;
     context.open(again);

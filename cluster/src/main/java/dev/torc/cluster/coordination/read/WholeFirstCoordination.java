@@ -29,10 +29,9 @@ final class WholeFirstCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    context.open(
-        new Request.Read(read.key(), read.terms(), read.bound().outlining(Outlines.WHOLE),
-            new Selected.Page(type, 0, MOST)),
-        new ReplyTarget.Part(this));
+    var whole = new Request.Read(read.key(), read.terms(), read.bound().outlining(Outlines.WHOLE),
+        new Selected.Page(type, 0, MOST));
+    context.open(ReadCoordination.onlyRepairing(whole, new ReplyTarget.Part(this), context));
   }
 
   /** Without an answer, the first read does what it can. */

@@ -3,7 +3,10 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreStep;
 import org.junit.jupiter.api.Test;
 
 class ReadBesideBatchTest {
@@ -22,5 +25,33 @@ class ReadBesideBatchTest {
     assertThat(read.reply()).isEqualTo("$-1");
     votes.release();
     assertThat(write.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void theRepairOfAReplacedCollectionWaitsForNoLaterBatch() {
+    int informed = schedule.replicas("read")[0];
+    int behind = schedule.replicas("read")[2];
+    schedule.sendAlone(informed, "HSET read old 1").outcome();
+    schedule.pass(100);
+    var id = schedule.cluster.node(behind).id();
+    schedule.hold((node, effect) -> effect instanceof Effect.Send send && send.to().equals(id)
+        && SimNode.stepOf(effect).isPresent());
+    schedule.sendAlone(informed, "DEL read", "HSET read new 2").outcome();
+    schedule.pass(20);
+    var pages = schedule.hold(StoreStep.FetchPage.class, behind);
+    var read = schedule.get(behind, "read");
+    pages.awaitOne();
+    var outcomes = schedule.hold(BatchStep.End.class, Schedule.ANY);
+    schedule.sendAlone(informed, "HSET read later 3");
+    outcomes.awaitOne();
+    var repairs = schedule.watch((node, effect) -> node.index() == behind
+        && SimNode.stepOf(effect).orElse(null) instanceof StoreStep.Merge it && !it.incoming().elements().isEmpty());
+
+    pages.release();
+    schedule.pass(20);
+
+    assertThat(repairs).isNotEmpty();
+    outcomes.release();
+    assertThat(read.outcome()).isInstanceOf(Outcome.Found.class);
   }
 }
