@@ -362,7 +362,7 @@ final class Execution extends CompositeCoordination {
     if (request.mayBeGivenBack()
         && ((isOverdue(context) && !Slowness.delaysEachExecutor(keys, context))
             || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
-            || (failures > 0 && Routes.lags(request.anchor(), context)))) {
+            || (failures > 0 && Routes.givesBack(request, context)))) {
       giveBack(context);
     } else if (ageMillis(context) >= timeoutMillis && (request.mayTakeLonger() || isProlonged())
         && isCutOff(timeoutMillis / 2, context)) {
@@ -374,8 +374,8 @@ final class Execution extends CompositeCoordination {
     }
   }
 
-  /** Whether this node has begun to lag while the request waited. A batch of it would hold up the next executor. */
-  boolean hasWaitedForLag(EventContext context) {
+  /** Whether this node has become sick while the request waited. Its batch would hold up the next executor. */
+  boolean hasWaitedForSickNode(EventContext context) {
     return ageMillis(context) > ExecutorWatch.SILENT_MILLIS / 2 && Routes.givesBack(request, context);
   }
 
@@ -448,6 +448,11 @@ final class Execution extends CompositeCoordination {
   boolean handsOver(EventContext context) {
     if (isApplied || isAside || request.passing() == Request.Passing.TWICE) {
       return false;
+    }
+    if (Routes.givesBack(request, context)) {
+      // The reply of the next node would be delayed here.
+      giveBack(context);
+      return true;
     }
     var passed = mayBeApplied ? request.again() : request;
     var next = executor.routes().handOver(passed, context);

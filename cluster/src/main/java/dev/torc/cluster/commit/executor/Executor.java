@@ -351,7 +351,7 @@ public final class Executor {
           || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
         left.add(execution);
         reserved.addAll(keys);
-      } else if (execution.hasWaitedForLag(context)) {
+      } else if (execution.hasWaitedForSickNode(context)) {
         givenBack.add(execution);
       } else {
         jobs.add(execution.job());

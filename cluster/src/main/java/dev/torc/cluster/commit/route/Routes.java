@@ -279,22 +279,26 @@ public final class Routes {
   /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */
   public static boolean declines(Request.Execute request, EventContext context) {
     int anchor = request.anchor();
-    if (lags(anchor, context)) {
-      return true;
-    }
     // The third node of a detour passes the request on, so its remoteness does not count.
     boolean onlyTroubles = request.sending() == Request.Sending.NEARBY || request.passing() == Request.Passing.ONCE;
-    ToIntFunction<NodeId> rank = node -> onlyTroubles
-        ? context.fitness(node).unfitness()
-        : reluctance(node, anchor, context);
+    return isSick(anchor, context)
+        || (!onlyTroubles && hasBetterOwner(anchor, node -> reluctance(node, anchor, context), context));
+  }
+
+  /** Whether this node lags, or a live owner of the anchor is fitter. */
+  private static boolean isSick(int anchor, EventContext context) {
+    return lags(anchor, context) || hasBetterOwner(anchor, node -> context.fitness(node).unfitness(), context);
+  }
+
+  private static boolean hasBetterOwner(int anchor, ToIntFunction<NodeId> rank, EventContext context) {
     int own = rank.applyAsInt(context.self());
     return own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
         .anyMatch(node -> context.isLive(node) && rank.applyAsInt(node) < own);
   }
 
-  /** Whether a request goes back because this node lags. An executor's event loop may know that before the others. */
+  /** Whether a request goes back although this node has taken it, because the node has become sick since. */
   public static boolean givesBack(Request.Execute request, EventContext context) {
-    return request.mayBeGivenBack() && lags(request.anchor(), context);
+    return request.mayBeGivenBack() && isSick(request.anchor(), context);
   }
 
   /** @param isQueued whether the request, which runs here, has found a queue */

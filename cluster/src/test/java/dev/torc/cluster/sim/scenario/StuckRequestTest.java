@@ -268,6 +268,38 @@ class StuckRequestTest {
     assertThat(prepares).isEmpty();
   }
 
+  @Test
+  void aNodeThatHasBecomeUnfitBeginsNoBatchForAWaitingRequest() {
+    var first = schedule.hold(BatchStep.Prepare.class, nodes[0], nodes[1], nodes[2]);
+    var earlier = schedule.send(nodes[1], "INCR a");
+    first.awaitOne();
+    var later = schedule.send(nodes[1], "INCR a");
+    schedule.pass(120);
+    publish(nodes[0], Fitness.of(Fitness.Trouble.PAUSING));
+    first.release();
+    var prepares = schedule.watch((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Send
+        && SimNode.stepOf(effect).filter(BatchStep.Prepare.class::isInstance).isPresent());
+
+    assertThat(List.of(earlier.reply(), later.reply())).containsExactly(":1", ":2");
+    assertThat(prepares).isEmpty();
+  }
+
+  /** Otherwise the reply of the next executor would pass through it. */
+  @Test
+  void aNodeThatHasBecomeUnfitGivesARequestBackAfterAConflict() {
+    var votes = schedule.hold(BatchStep.Prepare.class, nodes[0]);
+    var sent = schedule.send(nodes[1], "INCR a");
+    votes.awaitOne();
+    schedule.set(nodes[1], "a", "5").outcome();
+    publish(nodes[0], Fitness.of(Fitness.Trouble.PAUSING));
+    var forwards = schedule.watch((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Send send
+        && send.message() instanceof PeerMessage.Forward);
+    votes.release();
+
+    assertThat(sent.reply()).isEqualTo(":6");
+    assertThat(forwards).isEmpty();
+  }
+
   /** The other ledgers would keep each of these batches until the hung one answers. */
   @Test
   void aBatchThatKeepsFailingLeavesOutAVoterThatAMajorityHasNamed() {
