@@ -175,6 +175,12 @@ public sealed interface Request {
           mayPass ? Passing.ALLOWED : passing, extension, sinceMillis);
     }
 
+    /** For another executor of the same node, which has so much time. */
+    public Execute within(long millis) {
+      return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),
+          mayTakeLonger, levels, mayBeGivenBack, passing, extension, sinceMillis);
+    }
+
     /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */
     public Execute passedOn(long millis) {
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),

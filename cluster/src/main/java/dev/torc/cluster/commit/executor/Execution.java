@@ -10,6 +10,7 @@ import dev.torc.cluster.commit.level.LevelCheck;
 import dev.torc.cluster.commit.level.LevelWait;
 import dev.torc.cluster.commit.route.ExecutorWatch;
 import dev.torc.cluster.commit.route.HandOverCoordination;
+import dev.torc.cluster.commit.route.RelayCoordination;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
@@ -463,6 +464,18 @@ final class Execution extends CompositeCoordination {
           target()));
     }
     return stage == Stage.ANSWERED;
+  }
+
+  /** Whether another executor can take its place, and loses nothing that this one knows. */
+  boolean isUntried() {
+    return failures == 0 && !mayBeApplied && !hasFetched && !hasMetLongWork && killed.isEmpty();
+  }
+
+  /** Its anchor has gone to another event loop while it waited. The batches of the two would abort each other. */
+  void relay(EventContext context) {
+    var rest = request.within(leftMillis(context));
+    end(context);
+    context.open(new RelayCoordination(rest, target()));
   }
 
   private void end(EventContext context) {

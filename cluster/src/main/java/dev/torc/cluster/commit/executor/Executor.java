@@ -63,6 +63,8 @@ import java.util.stream.Stream;
  */
 public final class Executor {
   private static final int MOST_OF_A_ROUND = 512;
+  /** What a round passes to other event loops. They refuse requests if too many bytes wait for them. */
+  private static final long MOST_MOVED_BYTES = 256 << 10;
 
   /** A long script may fetch so many times as much as another request. */
   private static final int FETCHES_ASIDE = 2;
@@ -175,15 +177,20 @@ public final class Executor {
   // ---- The queue.
 
   public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
-    boolean sharesNoBatch = request.sending() == Request.Sending.NEARBY
-        && (request.onlyReads() || request.keys().isEmpty());
-    if (!hasAnchor(request.anchor()) && !sharesNoBatch) {
+    if (belongsElsewhere(request)) {
       return new RelayCoordination(request, target);
     }
     var next = Routes.givesBack(request, context) ? context.self() : routes.handOver(request, context);
     return next.equals(context.self())
         ? new Execution(request, this, target)
         : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, false, target);
+  }
+
+  /** Whether the request shares the batches of another event loop of this node. */
+  private boolean belongsElsewhere(Request.Execute request) {
+    boolean sharesNoBatch = request.sending() == Request.Sending.NEARBY
+        && (request.onlyReads() || request.keys().isEmpty());
+    return !hasAnchor(request.anchor()) && !sharesNoBatch;
   }
 
   /**
@@ -338,6 +345,8 @@ public final class Executor {
     var reserved = new LinkedHashSet<Key>();
     var fetchedFor = new LinkedHashSet<Key>();
     var givenBack = new ArrayList<Execution>(0);
+    var moved = new ArrayList<Execution>(0);
+    long movedBytes = 0;
     for (var execution : waiting) {
       if (execution.stage == Execution.Stage.ANSWERED || execution.endsAtMillis() <= context.now().steadyMillis()) {
         continue;
@@ -345,6 +354,10 @@ public final class Executor {
       var keys = execution.keys;
       if (longRequests.keepsFrom(execution, keys)) {
         left.add(execution);
+      } else if (belongsElsewhere(execution.request) && execution.isUntried() && moved.size() < MOST_OF_A_ROUND
+          && movedBytes + execution.request.work().bytes() <= MOST_MOVED_BYTES) {
+        moved.add(execution);
+        movedBytes += execution.request.work().bytes();
       } else if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
           || (onlyReads && !execution.request.onlyReads())
           || !execution.hasFetched && hasAny(fetchedFor, keys)
@@ -361,6 +374,7 @@ public final class Executor {
     }
     waiting = left;
     givenBack.forEach(it -> it.giveBack(context));
+    moved.forEach(it -> it.relay(context));
     return jobs;
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.fitness.Saturation;
+import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -24,5 +25,25 @@ class ExecutorsInUseTest {
     saturation.onSecond(0.9, List.of(9L, 9L, 9L, 9L));
     test.sendAlone(0, "INCR " + KEY);
     relayed.awaitOne();
+  }
+
+  @Test
+  void aWaitingWriteFollowsItsAnchorToTheSecondExecutor() {
+    int node = test.replicas(KEY)[0];
+    var executor = test.withQuickDisks().cluster.node(node).coordinator().executor();
+    var votes = test.hold(BatchStep.Prepare.class, node);
+    var earlier = test.send(node, "INCR " + KEY);
+    votes.awaitOne();
+    var later = test.send(node, "INCR " + KEY);
+    test.pass(5);
+    executor.share(0, 2, () -> 2, 64 << 20);
+    var relayed = test.hold((from, effect) -> effect instanceof Effect.Send it && it.to().equals(from.id()));
+    votes.release();
+
+    assertThat(earlier.reply()).isEqualTo(":1");
+    relayed.awaitOne();
+    executor.share(0, 1, () -> 1, 64 << 20);
+    relayed.release();
+    assertThat(later.reply()).isEqualTo(":2");
   }
 }
