@@ -77,7 +77,7 @@ public sealed interface Effect {
     SLOW_PASSED_OVER,
     /** An ordered request went to another executor, because the first one was lost or silent. */
     STRONG_HANDED_ON,
-    /** An ordered request has arrived at an executor of this node. */
+    /** An executor of this node has taken an ordered request. It counts when the request leaves it. */
     STRONG,
     /** A batch or a check has failed, and its requests run again. */
     STRONG_AGAIN,

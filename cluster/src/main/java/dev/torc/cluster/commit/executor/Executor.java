@@ -216,7 +216,6 @@ public final class Executor {
       return;
     }
     byId.put(execution.request.id(), execution);
-    context.announce(Effect.Event.STRONG);
     routes.onArrived(execution.request, window.hasQueue(waiting.size()), context);
     if (execution.gathers(context)) {
       return;
@@ -235,7 +234,9 @@ public final class Executor {
     if (execution.isAside) {
       longRequests.onAnswered(execution, context);
     }
-    byId.remove(execution.request.id(), execution);
+    if (byId.remove(execution.request.id(), execution)) {
+      context.announce(Effect.Event.STRONG);
+    }
   }
 
   /** A long request holds its keys no longer. */
@@ -374,7 +375,11 @@ public final class Executor {
     }
     waiting = left;
     givenBack.forEach(it -> it.giveBack(context));
-    moved.forEach(it -> it.relay(context));
+    for (var execution : moved) {
+      // The next executor counts it.
+      byId.remove(execution.request.id(), execution);
+      execution.relay(context);
+    }
     return jobs;
   }
 
