@@ -190,6 +190,7 @@ public final class Topologies {
     rebalancer = new Rebalancer(self, new Target()::of);
     rollCall = new RollCall(random.nextLong());
     log = new TopologyLog(this::name, topology, now);
+    followPeers();
     publication.onTopology(topology);
     gossip.accept(gossiper.onTopology(topology, now));
   }
@@ -220,6 +221,10 @@ public final class Topologies {
 
   /** Makes a change. The result comes when a majority of the council has agreed, or not in time. */
   void request(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
+    if (agreement == null) {
+      // A node serves clients from the moment at which the cluster forms, which may be between two ticks.
+      begin(SystemClock.now());
+    }
     if (agreement == null || !configured.holds(request, result, SystemClock.now().steadyMillis() + CHANGE_MILLIS)) {
       afterDetection(request.isForced() ? List.of() : Precautions.deadNode(request.change()).stream().toList(),
           () -> propose(request, result));

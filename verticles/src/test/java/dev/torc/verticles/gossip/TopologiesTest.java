@@ -58,6 +58,13 @@ class TopologiesTest {
   }
 
   @Test
+  void aChangeBetweenTheFoundingAndTheNextTickIsMade() {
+    beforeFirstTick(1).request(CHANGE, results::add);
+
+    assertThat(results).singleElement().isInstanceOf(TopologyRequest.Result.Made.class);
+  }
+
+  @Test
   void aCouncilOfOneSpreadsNoEpochWithoutAStoredVote() {
     var node = memberOf(2);
     disk.isFailing = true;
@@ -257,6 +264,12 @@ class TopologiesTest {
   }
 
   private Topologies memberOf(int members) {
+    var node = beforeFirstTick(members);
+    node.onTick(SystemClock.now());
+    return node;
+  }
+
+  private Topologies beforeFirstTick(int members) {
     var now = SystemClock.now();
     var first = TopologyExamples.cluster(members, 3);
     var self = Member.founding(SELF, "n1", 1, "127.0.0.1", 7_001, 17_001, "zone", "dc", 1)
@@ -269,11 +282,9 @@ class TopologiesTest {
         PolicyTable.EMPTY, gossiper.health(now)), ClusterKey.none(Optional.empty()));
     views = new ViewBuilder(gossiper, shared, 3, disk, new KeyKeeping(shared.key(), null, "", () -> false), true);
     var votes = AcceptorState.none(first.council().getFirst().number());
-    var node = new Topologies(gossiper, views, disk,
+    return new Topologies(gossiper, views, disk,
         new Topologies.Saved(Optional.of(first), Optional.of(votes), false, List.of(), Optional.empty()), effects -> {},
         (to, message) -> sent.add(((PeerMessage.OfTopology) message).message()), () -> {}, () -> {});
-    node.onTick(now);
-    return node;
   }
 
   private static final class FailingDisk implements Keeping {

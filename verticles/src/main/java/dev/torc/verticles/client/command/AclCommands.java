@@ -91,7 +91,7 @@ public final class AclCommands {
   }
 
   private void change(UserChange change, RespValue success, Consumer<RespValue> reply) {
-    if (shared.current().ring().topology().isEmpty()) {
+    if (!shared.current().isFormed()) {
       reply.accept(ErrorCode.ERR.error("the users cannot change yet: " + shared.current().whyUnchangeable()));
       return;
     }

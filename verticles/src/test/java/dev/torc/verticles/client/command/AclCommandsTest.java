@@ -2,6 +2,7 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.ring.Ring;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.resp.RespValue;
@@ -182,12 +183,14 @@ class AclCommandsTest extends SharedNode {
         .containsPattern("acl_access_denied_key:[1-9]");
   }
 
-  /** The fixture's cluster has a ring, but no topology. */
   @Test
-  void usersCannotChangeBeforeThereIsATopology(@TempDir Path data) {
+  void usersCannotChangeWhileTheClusterIsForming(@TempDir Path data) {
     try (var fixture = new StateFixture(data)) {
-      assertThat(refusal(fixture.state.view(), fixture))
-          .isEqualTo("ERR the users cannot change yet: the nodes are about to agree on the first topology; try again");
+      var formed = fixture.state.view();
+      var forming = new ClusterView(formed.self(), formed.members(), Ring.empty(), formed.alive(), true,
+          formed.policies(), formed.health());
+
+      assertThat(refusal(forming, fixture)).isEqualTo("ERR the users cannot change yet: the cluster is forming");
     }
   }
 
