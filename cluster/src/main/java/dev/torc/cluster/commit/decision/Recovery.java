@@ -48,6 +48,7 @@ final class Recovery {
   private long greatestBallot;
   private int rounds;
   private long nextMillis = Long.MIN_VALUE;
+  private boolean reachesMajority;
 
   Recovery(BatchHeader header, Moment now) {
     this.sinceMillis = now.steadyMillis();
@@ -58,6 +59,13 @@ final class Recovery {
   /** The lock is still there. Starts another round, unless the last one may still succeed in its two round trips. */
   void goOn(TaskContext context) {
     long now = context.now().steadyMillis();
+    boolean reachedMajority = reachesMajority;
+    reachesMajority = header.home().hasMajority(context::isLive);
+    if (reachesMajority && !reachedMajority) {
+      // The pause is for rivals. The rounds so far have failed for lack of links, as after a start.
+      rounds = 0;
+      nextMillis = Long.MIN_VALUE;
+    }
     // On a starved node, the outcome of a live executor may only be late.
     boolean mayBeLate = now - sinceMillis < context.slackMillis() && header.voters().stream().allMatch(context::isLive);
     if (now >= nextMillis && !mayBeLate) {

@@ -104,6 +104,21 @@ class BatchRecoveryTest {
     assertThat(((BatchStep.Recover) second.step()).ballot()).isGreaterThan(5L << 32);
   }
 
+  @Test
+  void aRoundBeginsAsSoonAsAMajorityCanBeReached() {
+    var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1),
+        List.of(new Recovery(HEADER, new Moment(0, 0))::goOn));
+    upkeep.onRing(RING, NOW);
+    var now = NOW;
+    for (int rounds = 0; rounds < 5; rounds += SingleEffects.of(upkeep.onTick(now)).size()) {
+      now = now.plus(20);
+    }
+    upkeep.onPeerUp(NODES.get(1), now);
+
+    assertThat(SingleEffects.of(upkeep.onTick(now.plus(20)))).hasAtLeastOneElementOfType(Effect.Send.class);
+    assertThat(upkeep.onTick(now.plus(40))).isEmpty();
+  }
+
   private static StoreAnswer accepted(long ballot, Verdict verdict) {
     return new BatchAnswer.Promised(true, Optional.of(new Proposal(ballot, verdict)));
   }
