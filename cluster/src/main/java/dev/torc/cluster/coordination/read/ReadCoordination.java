@@ -107,7 +107,7 @@ public final class ReadCoordination extends ReplicaCoordination {
     return again;
   }
 
-  /** A read whose answer nobody gets. What a batch writes later needs no repair, so the read waits for no lock. */
+  /** A read whose answer is not used. What a batch writes later needs no repair, so the read waits for no lock. */
   static ReadCoordination onlyRepairing(Request.Read read, ReplyTarget target, EventContext context) {
     var repair = new ReadCoordination(read, target, context);
     repair.onlyRepairs = true;
