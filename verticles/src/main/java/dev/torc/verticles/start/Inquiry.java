@@ -23,6 +23,7 @@ import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -37,6 +38,8 @@ public final class Inquiry {
   /** With TLS and the key, a question takes up to ten round trips. A silent node takes only the time of a probe. */
   private static final int ALL_MILLIS = 5_000;
   private static final int JOIN_MILLIS = 15_000;
+  /** A node that dies also ends its connections. It has refused a join only if it does that so many times. */
+  private static final int ENDED_JOINS = 3;
 
   private final NodeConfig config;
   private final ClusterKey key;
@@ -47,6 +50,8 @@ public final class Inquiry {
 
   /** The nodes whose last answer had a format before 4. They cannot read a request to join. */
   private final Set<Address> tooOld = ConcurrentHashMap.newKeySet();
+
+  private final Map<Address, Integer> endedJoins = new ConcurrentHashMap<>();
 
   public Inquiry(NodeConfig config) {
     this.config = config;
@@ -128,7 +133,7 @@ public final class Inquiry {
         && String.valueOf(cause.getMessage()).matches("Connection reset.*|Broken pipe.*");
   }
 
-  /** Blocks. Empty if the node does not answer. A node that ends the connection instead refuses the request. */
+  /** Blocks. Empty if the node does not answer. A node that keeps ending the connection refuses the request. */
   public Optional<JoinRequest.Answer> join(Address node, Member self) {
     if (tooOld.contains(node)) {
       return Optional.of(JoinRequest.Answer.refused(node + " cannot take this node in: " + Format.TOO_OLD));
@@ -152,7 +157,10 @@ public final class Inquiry {
     }
   }
 
-  private static Optional<JoinRequest.Answer> ended(Address node) {
+  private Optional<JoinRequest.Answer> ended(Address node) {
+    if (endedJoins.merge(node, 1, Integer::sum) < ENDED_JOINS) {
+      return Optional.empty();
+    }
     return Optional.of(JoinRequest.Answer.refused(node + " ended the connection before its answer. Start this node"
         + " again"));
   }

@@ -93,6 +93,21 @@ class InquiryTest {
     assertThat(inquiry.findKey(ask, true)).isEmpty();
   }
 
+  /** A member that dies while it takes the node in also ends the connection. */
+  @Test
+  void aJoinIsRefusedOnlyByANodeThatEndsItsConnectionRepeatedly() throws IOException {
+    var inquiry = begun("topology.join", "yes");
+    try (var other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      var address = new Address("127.0.0.1", other.getLocalPort());
+      Thread.ofVirtual().start(() -> endEachConnection(other));
+
+      assertThat(inquiry.join(address, member(1))).isEmpty();
+      assertThat(inquiry.join(address, member(1))).isEmpty();
+      assertThat(inquiry.join(address, member(1)).orElseThrow().refusal().orElseThrow())
+          .contains("ended the connection before its answer");
+    }
+  }
+
   private static void endEachConnection(ServerSocket server) {
     try {
       while (!server.isClosed()) {
