@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.resp.RespSocket;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -162,13 +164,25 @@ final class Model implements AutoCloseable {
     for (var command : program) {
       var reply = replies.next();
       if (!(isFormer && reply instanceof RespSocket.ErrorReply error && error.text().startsWith("ERR"))) {
-        var expected = redis.call(command.toArray(String[]::new));
+        var expected = callExactly(command);
         assertThat(reply instanceof RespSocket.ErrorReply).as("%.200s: %s, in Redis %s", command, reply, expected)
             .isEqualTo(expected instanceof RespSocket.ErrorReply);
       }
     }
     awaitExpiries(torc, program);
     awaitExpiries(redis, program);
+  }
+
+  /** Torc adds exact decimals. Redis rounds to the {@code long double} of its machine, so its sum is replaced. */
+  private Object callExactly(List<String> command) {
+    boolean addsDecimal = command.getFirst().equals("INCRBYFLOAT");
+    var before = addsDecimal && redis.call("GET", command.get(1)) instanceof String held ? held : "0";
+    var reply = redis.call(command.toArray(String[]::new));
+    if (addsDecimal && !(reply instanceof RespSocket.ErrorReply)) {
+      var sum = new BigDecimal(before).add(new BigDecimal(command.get(2))).setScale(17, RoundingMode.HALF_EVEN);
+      redis.call("SET", command.get(1), sum.stripTrailingZeros().toPlainString(), "KEEPTTL");
+    }
+    return reply;
   }
 
   void run(RespSocket torc, List<List<String>> program) {
