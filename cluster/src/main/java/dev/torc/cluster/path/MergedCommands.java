@@ -202,7 +202,8 @@ final class MergedCommands {
         var bound = read.bound().outlining(thresholds.applyAsInt(look));
         return read.with(command.onlyReads() ? bound : bound.ofWrite());
       }).toList();
-      requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes));
+      long valueBytes = command.onlyReads() ? looks.stream().mapToLong(Need.Look::valueBytes).sum() : 0;
+      by.memory().awaitRoom(valueBytes, () -> requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes)));
     }
 
     /** A fallback cannot list elements. It has counted for the key's record, so one replica lists them then. */

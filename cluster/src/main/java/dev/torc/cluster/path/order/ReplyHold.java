@@ -68,7 +68,12 @@ public final class ReplyHold {
     for (int i = 0; i < keys.size(); i++) {
       bytes += sizes.expected(keys.get(i));
     }
-    return Math.min(COPIES * bytes, share.limitBytes());
+    return toRead(bytes);
+  }
+
+  /** The approximate memory that a read of values of this size needs. */
+  public long toRead(long valueBytes) {
+    return Math.min(COPIES * valueBytes, share.limitBytes());
   }
 
   /**
@@ -222,11 +227,23 @@ public final class ReplyHold {
       start.run();
       return;
     }
+    int timeouts = bytes > 0 && command.onlyReads() && knownBytes(command) == 0 ? TIMEOUTS_IF_ASSUMED : 1;
+    await(new Waiting(bytes, nanos.getAsLong(), timeouts, start, refuse));
+  }
+
+  /**
+   * The same for a read that has started without memory, and has found large values. A whole pipeline of such reads may
+   * have started, so each waits as long as one of an assumed size.
+   */
+  public void resume(long bytes, Action resume, Action refuse) {
+    await(new Waiting(bytes, nanos.getAsLong(), TIMEOUTS_IF_ASSUMED, resume, refuse));
+  }
+
+  private void await(Waiting read) {
     if (closed) {
-      refuse.run();
+      read.refuse.run();
     } else {
-      int timeouts = bytes > 0 && command.onlyReads() && knownBytes(command) == 0 ? TIMEOUTS_IF_ASSUMED : 1;
-      waiting.add(new Waiting(bytes, nanos.getAsLong(), timeouts, start, refuse));
+      waiting.add(read);
       startWaiting();
     }
   }

@@ -7,4 +7,12 @@ public interface CommandMemory {
 
   /** If the memory does not fit, an exception ends the command. */
   void charge(long more);
+
+  /**
+   * Reads values whose size the command has just learned, now or when there is room for them. If none comes in time,
+   * the command ends with an error.
+   */
+  default void awaitRoom(long valueBytes, Action read) {
+    read.run();
+  }
 }

@@ -381,6 +381,10 @@ public final class ClientConnection implements Caller {
     }
   }
 
+  void watchWait() {
+    reader.watchWait();
+  }
+
   /** What the user of the client lacks for a command; empty if it may run it. It is noted for ACL LOG. */
   public Optional<Denial> denial(CommandSpec spec, List<Bytes> words, AclLog.Moment moment) {
     return denial(session.identity(), spec, words, moment);

@@ -195,7 +195,7 @@ final class ClientInput {
   }
 
   /** A large command or reply waits for memory that other clients hold. */
-  private void watchWait() {
+  void watchWait() {
     if (!waitIsWatched && (replies.waits() || input.waits())) {
       waitIsWatched = true;
       loop.later(Math.max(1, loop.clients().requestMillis() / 8), this::onWait);

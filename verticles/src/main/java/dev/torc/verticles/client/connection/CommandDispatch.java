@@ -7,7 +7,9 @@ import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.cluster.path.port.CommandScope;
+import dev.torc.cluster.path.port.MemoryShare;
 import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.OutcomeReplies;
@@ -336,7 +338,7 @@ final class CommandDispatch {
    * One command from its last byte to its reply. It owns all that the command holds, and {@link #answer} is its only
    * way out: for a result, a refusal and an exception alike.
    */
-  private final class Running extends CommandScope implements KeyOrder.Waiting, Entrance.Entrant {
+  private final class Running extends CommandScope implements KeyOrder.Waiting, Entrance.Entrant, CommandMemory {
     private static final long NO_TICKET = -1;
 
     private final List<Bytes> words;
@@ -363,7 +365,7 @@ final class CommandDispatch {
     /** The keys that the client may cache. */
     private List<Bytes> tracked = List.of();
     private int keys;
-    /** The memory for the reply that the command has got before it started. */
+    /** The memory for the reply that the command has got before it read its values. */
     private long readBytes;
     /** Its part of {@link #kept}. */
     private long keptBytes;
@@ -382,7 +384,7 @@ final class CommandDispatch {
       this.arguments = input.take(words);
       this.isPlain = command instanceof DataCommand.Get || command instanceof DataCommand.Set;
       this.memory = isPlain ? null : Reservation.forWork(loop.memory());
-      var own = isPlain ? session.terms : session.terms.withMemory(memory);
+      var own = isPlain ? session.terms : session.terms.withMemory(this);
       this.terms = once == null ? own : own.withRequestId(new RequestId(once, own.identity()));
     }
 
@@ -500,9 +502,33 @@ final class CommandDispatch {
         readBytes = read;
         resume(this::run);
       }, () -> answer(OutcomeReplies.NO_ROOM));
+      watchWaitForRoom();
+    }
+
+    @Override
+    public void charge(long more) {
+      memory.charge(more);
+    }
+
+    @Override
+    public void awaitRoom(long valueBytes, Action read) {
+      if (readBytes > 0 || valueBytes <= MemoryShare.LARGE_BYTES) {
+        read.run();
+        return;
+      }
+      long bytes = replies.toRead(valueBytes);
+      replies.resume(bytes, () -> {
+        readBytes = bytes;
+        resume(read);
+      }, () -> answer(OutcomeReplies.NO_ROOM));
+      watchWaitForRoom();
+    }
+
+    private void watchWaitForRoom() {
       if (replies.waits()) {
         // Its client may never read the replies that hold the memory.
         onWait();
+        connection.watchWait();
       }
     }
 

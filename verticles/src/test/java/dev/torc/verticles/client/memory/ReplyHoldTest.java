@@ -49,6 +49,20 @@ class ReplyHoldTest {
   }
 
   @Test
+  void readsThatHaveFoundLargeValuesGoOnInTurnAndOutlastTheUsualWait() {
+    long bytes = hold.toRead(QUARTER);
+    for (var name : List.of("first", "second", "third")) {
+      hold.resume(bytes, () -> events.add(name + " runs"), () -> events.add(name + " is refused"));
+    }
+    nanos = 10 * HOUR_MILLIS * 1_000_000;
+    hold.refuseAfter(HOUR_MILLIS);
+    assertThat(events).containsExactly("first runs", "second runs");
+    hold.onRead(bytes);
+    hold.onUnsent(0, false);
+    assertThat(events).containsExactly("first runs", "second runs", "third runs");
+  }
+
+  @Test
   void aShortCommandReservesTheValueThatItMakes() {
     var parser = new CommandParser();
     var roomy = new ReplyHold(new ByteBudget(1 << 30).share(() -> {}), new ValueSizes(0), () -> 0);
