@@ -35,6 +35,14 @@ class LargeElementsTest {
   }
 
   @Test
+  void theValuesOfFieldsWithLongNamesAreListedInTheOrderOfTheirCreation() {
+    model.repeat(40, "HSET h " + LARGE + "# #");
+
+    assertThat(Model.words(model.execute("HVALS h")))
+        .containsExactlyElementsOf(IntStream.range(0, 40).mapToObj(Integer::toString).toList());
+  }
+
+  @Test
   void aRemovalOfLongMembersGoesOnInParts() {
     model.repeat(40, "ZADD z # #" + LARGE);
     int parts = 0;

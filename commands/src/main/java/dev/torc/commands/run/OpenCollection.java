@@ -33,6 +33,8 @@ public final class OpenCollection {
   private static final int SMALL = 512;
   /** Redis scans a small collection at once only if none of its strings is longer. */
   private static final int SHORT_BYTES = 64;
+  /** So many bytes of their names decide the order of fields with the same number of creation. */
+  private static final int ORDERING_BYTES = 1 << 10;
   private static final int PAGE = 1_000;
   private static final long PAGE_BYTES = 2 << 20;
   /** So few elements are read at once. */
@@ -51,6 +53,7 @@ public final class OpenCollection {
   private final ValueType type;
   private boolean exists;
   private boolean keepsValues = true;
+  private boolean keepsNames = true;
 
   OpenCollection(CommandRun run, KeyName key, ValueType type, boolean exists) {
     this.run = run;
@@ -70,7 +73,21 @@ public final class OpenCollection {
     return this;
   }
 
+  /** From now on, the fields of pages and of {@link #all} have only as much of their names as their order needs. */
+  public OpenCollection withoutNames() {
+    keepsNames = false;
+    return this;
+  }
+
+  private static Bytes ordering(KeyElement field) {
+    return field.name().size() > ORDERING_BYTES ? field.name().slice(0, ORDERING_BYTES) : field.name();
+  }
+
   private KeyElement kept(KeyElement element) {
+    if (!keepsNames && element.name().size() > ORDERING_BYTES) {
+      keyspace.onWork(1, element.name().size());
+      return kept(new KeyElement(ordering(element), element.order(), element.payload(), element.expiresAtMillis()));
+    }
     return run.counted(keepsValues ? element : element.withoutValue());
   }
 
@@ -249,7 +266,7 @@ public final class OpenCollection {
   private List<KeyElement> sorted(List<KeyElement> all) {
     return type == ValueType.SET
         ? inSetOrder(all)
-        : all.stream().sorted(Comparator.comparing(KeyElement::order).thenComparing(KeyElement::name)).toList();
+        : all.stream().sorted(Comparator.comparing(KeyElement::order).thenComparing(OpenCollection::ordering)).toList();
   }
 
   public List<Bytes> names() {

@@ -32,6 +32,7 @@ public record Hashes(CommandRun run) {
       case HashCommand.OfFields query -> query.reply(values(hash, query.fields()));
       case HashCommand.OfSize query -> query.reply(hash.find(query.field()).map(it -> it.payload().size()));
       case HashCommand.Names names -> names.reply(fields(hash.withoutValues().all()), run.input().random());
+      case HashCommand.Values values -> values.reply(fields(hash.withoutNames().all()), run.input().random());
       case HashCommand.RandomField random -> random(hash, random);
       case HashCommand.OfHash query -> query.reply(fields(hash.all()), run.input().random());
       case HashCommand.Len length -> RespValue.integer(hash.count());
