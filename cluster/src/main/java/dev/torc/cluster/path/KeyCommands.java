@@ -91,8 +91,9 @@ public final class KeyCommands {
     } else if (path instanceof CommandPath.Ordered it) {
       order(call, it);
     } else {
-      // A removal in parts must see its earlier parts. Only ordered commands do.
-      merged.run(call.command(), call.by(), call.reply(), tooLarge -> order(call, CommandPath.Ordered.ELSE_MERGED));
+      // An executor reads its own store in pieces. And a removal in parts must see its earlier parts.
+      merged.run(call.command(), call.by(), call.reply(),
+          Optional.of(() -> order(call, CommandPath.Ordered.ELSE_MERGED)));
     }
   }
 
@@ -123,7 +124,7 @@ public final class KeyCommands {
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
   private void onError(CommandCall call, CommandPath.Ordered path, Outcome error, Line.Place place) {
-    Action merge = () -> merged.run(call.command(), call.by(), place::answer, place::answer);
+    Action merge = () -> merged.run(call.command(), call.by(), place::answer, Optional.empty());
     if (path == CommandPath.Ordered.ELSE_PLAIN && error instanceof Outcome.Refused) {
       plain.run(call.command(), call.by(), place::answer, merge);
     } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused

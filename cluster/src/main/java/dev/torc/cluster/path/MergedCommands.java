@@ -34,6 +34,7 @@ import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -51,13 +52,16 @@ final class MergedCommands {
     this.interpreter = new CommandInterpreter(limits);
   }
 
-  /** @param onTooLarge gets the error of a write of one key that needs too much memory. Nothing is written then */
-  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Consumer<RespValue> onTooLarge) {
+  /**
+   * @param otherwise takes over a read that finds no room for its data, and a write of one key that needs too much
+   *   memory. Nothing is written then. If it is empty, they get an error
+   */
+  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Optional<Action> otherwise) {
     if (command instanceof DataCommand.Del del) {
       requests.sendAll(del.keys().stream().distinct().map(key -> requests.delete(key, by)).toList(), by, reply,
           outcomes -> RespValue.integer(Arrays.stream(outcomes).filter(ValueReplies::existed).count()));
     } else {
-      new Reading(command, by, reply, onTooLarge).run();
+      new Reading(command, by, reply, otherwise).run();
     }
   }
 
@@ -66,6 +70,11 @@ final class MergedCommands {
     return !command.onlyReads() && (command instanceof ListCommand.Push || command instanceof HashCommand
         || command instanceof SetCommand.OfOneKey || command instanceof SetCommand.Move
         || command instanceof SortedSetCommand.Add || command instanceof SortedSetCommand.Rem);
+  }
+
+  private static long heldBytes(Outcome.Found found) {
+    long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
+    return KeyRequests.heldBytes(found) + (found.record().elements().size() + listed) * AnswerSizes.ELEMENT_BYTES;
   }
 
   /** A write of one key reads at its write level. A write of several keys reads at the higher of its two levels. */
@@ -133,17 +142,19 @@ final class MergedCommands {
     private final Command command;
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
-    private final Consumer<RespValue> onTooLarge;
+    private final Optional<Action> otherwise;
     private final long nowMillis = requests.loop().wallMillis();
     /** Each run draws the same numbers, so it needs the same elements. */
     private final long seed = requests.loop().random().nextLong();
     private final MergedRun run = new MergedRun(nowMillis, seed, blocks);
+    private long takenBytes;
+    private boolean lacksRoom;
 
-    private Reading(Command command, ConnectionTerms by, Consumer<RespValue> reply, Consumer<RespValue> onTooLarge) {
+    private Reading(Command command, ConnectionTerms by, Consumer<RespValue> reply, Optional<Action> otherwise) {
       this.command = command;
       this.by = by;
       this.reply = reply;
-      this.onTooLarge = onTooLarge;
+      this.otherwise = otherwise;
     }
 
     private void run() {
@@ -176,8 +187,8 @@ final class MergedCommands {
         return () -> read(needs);
       }
       var executed = isAside ? withEncodedReply(result.get()) : result.get();
-      if (executed.isTooLarge() && !command.onlyReads() && command.keys().size() == 1) {
-        return () -> onTooLarge.accept(executed.reply());
+      if (executed.isTooLarge() && (command.onlyReads() || command.keys().size() == 1)) {
+        return otherwise.isPresent() ? this::giveUp : () -> reply.accept(executed.reply());
       }
       // New items are named by times, and the write must be later than all of them.
       long hlc = run.greatestHlc();
@@ -202,8 +213,39 @@ final class MergedCommands {
         var bound = read.bound().outlining(thresholds.applyAsInt(look));
         return read.with(command.onlyReads() ? bound : bound.ofWrite());
       }).toList();
-      long valueBytes = command.onlyReads() ? looks.stream().mapToLong(Need.Look::valueBytes).sum() : 0;
-      by.memory().awaitRoom(valueBytes, () -> requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes)));
+      long valueBytes = looks.stream().mapToLong(Need.Look::valueBytes).sum();
+      by.memory().awaitRoom(valueBytes, () -> gather(looks, reads));
+    }
+
+    private void gather(List<Need.Look> looks, List<Request.Read> reads) {
+      var outcomes = new Outcome[reads.size()];
+      requests.sendEach(reads, by, (outcome, place) -> {
+        lacksRoom = lacksRoom || !keeps(outcome);
+        outcomes[place] = lacksRoom ? null : outcome;
+      }, () -> {
+        if (lacksRoom) {
+          giveUp();
+        } else {
+          onOutcomes(looks, outcomes);
+        }
+      });
+    }
+
+    /** Counts the memory of the outcome. A command that cannot give up ends with an error if there is none. */
+    private boolean keeps(Outcome outcome) {
+      long bytes = outcome instanceof Outcome.Found found ? heldBytes(found) : 0;
+      if (!command.onlyReads() || otherwise.isEmpty()) {
+        by.memory().charge(bytes);
+      } else if (Refusals.lacksRoom(outcome) || !by.memory().takes(bytes)) {
+        return false;
+      }
+      takenBytes += bytes;
+      return true;
+    }
+
+    private void giveUp() {
+      by.memory().onDropped(takenBytes);
+      otherwise.orElseThrow().run();
     }
 
     /** A fallback cannot list elements. It has counted for the key's record, so one replica lists them then. */
@@ -221,8 +263,6 @@ final class MergedCommands {
             ? ValueReplies.certain(outcomes[i], look.selected())
             : outcomes[i];
         if (outcomes[i] instanceof Outcome.Found found) {
-          long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
-          by.memory().charge((found.record().elements().size() + listed) * AnswerSizes.ELEMENT_BYTES);
           run.onFound(look, found).ifPresent(following::add);
         } else if (look.isCount() && writesWithoutCount(command) && !isLate(look, outcomes[i])) {
           run.onUncounted(look);

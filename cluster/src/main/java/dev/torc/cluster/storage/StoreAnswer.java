@@ -197,6 +197,14 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     public static final Failed UNSETTLED = new Failed(Cause.COUNTING,
         "an operation of the former release on this key is being completed; this needs a majority of its replicas");
 
+    /** Begins the reason of each refusal that takes the place of a large answer. */
+    public static final String NO_ROOM = "too many large answers are waiting";
+
+    /** @param limit the setting whose memory the earlier answers fill */
+    public static Failed withoutRoom(String limit) {
+      return new Failed(Cause.BUSY, NO_ROOM + " (" + limit + ")");
+    }
+
     public boolean isOfDisk() { return cause == Cause.DISK || cause == Cause.COMMIT; }
   }
 

@@ -20,8 +20,7 @@ final class AnswerBytes {
 
   AnswerBytes(long queueLimitBytes) {
     this.limitBytes = Math.max(MIN_LIMIT_BYTES, queueLimitBytes);
-    this.busy = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
-        "the reads that wait for a storage shard return more than " + limitBytes + " bytes (engine.queue-limit)");
+    this.busy = StoreAnswer.Failed.withoutRoom("engine.queue-limit");
   }
 
   /** The next batch begins. */

@@ -40,8 +40,7 @@ import java.util.function.Supplier;
  * Otherwise a fallback would replace a healthy replica.
  */
 public final class PeerLinks implements Peers {
-  private static final StoreAnswer NO_ROOM = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
-      "too many large answers are waiting (peer.queue-limit)");
+  private static final StoreAnswer NO_ROOM = StoreAnswer.Failed.withoutRoom("peer.queue-limit");
 
   /** By then, a peer that runs has found its end of a silent connection dead, and has opened another one. */
   static final long FORGOTTEN_MICROS = 3 * LinkWatch.DEAD_AFTER_MICROS;

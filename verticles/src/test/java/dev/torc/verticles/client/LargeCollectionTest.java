@@ -64,6 +64,15 @@ class LargeCollectionTest {
     assertThat(client.ask("HLEN hash")).isEqualTo(":0");
   }
 
+  @Test
+  void aMergedReadThatFindsNoRoomIsOrdered() {
+    names(0, 40).forEach(name -> client.ask("HSET long " + name + "x".repeat(50_000) + " " + name));
+    assertThat(client.ask("KV.LEVEL READ ONE")).doesNotStartWith("-");
+    assertThat(client.ask("HVALS long")).containsSubsequence(names(0, 40).toList());
+    assertThat(client.ask("SMEMBERS set")).startsWith("-ERR the collection is too large for one reply");
+    assertThat(client.ask("HGETALL small")).contains("field", "value");
+  }
+
   /** The result needs pieces, and is computed from a source that keeps changing. */
   @Test
   void aLargeStoreSucceedsBesideAWriterOfItsSource() {

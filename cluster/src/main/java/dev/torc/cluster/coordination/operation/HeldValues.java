@@ -57,10 +57,7 @@ public final class HeldValues {
 
   /** Returns the answer, or a refusal in its place. */
   public StoreAnswer admit(Coordination holder, StoreAnswer answer, long bytes) {
-    return takes(holder, bytes)
-        ? answer
-        : new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
-            "the open reads of a coordinator hold more than " + limitBytes + " bytes (client.reply-limit)");
+    return takes(holder, bytes) ? answer : StoreAnswer.Failed.withoutRoom("client.reply-limit");
   }
 
   /** Charges the bytes if they fit. Otherwise the operation must not keep them. */

@@ -59,6 +59,11 @@ public final class Refusals {
         "read level " + level + " needs " + required + " replicas, " + answered + " answered" + within);
   }
 
+  /** Whether a read is refused because its large answer has found no room. */
+  public static boolean lacksRoom(Outcome outcome) {
+    return outcome instanceof Outcome.Refused it && it.detail().contains(StoreAnswer.Failed.NO_ROOM);
+  }
+
   /** Whether it is a {@link #readAnswers} after the timeout. Otherwise the replicas have refused, or are down. */
   public static boolean isLateRead(Outcome outcome) {
     return outcome instanceof Outcome.Refused it && it.reason() == Reason.READ_LEVEL

@@ -8,6 +8,15 @@ public interface CommandMemory {
   /** If the memory does not fit, an exception ends the command. */
   void charge(long more);
 
+  /** The same for a command that can go on without the memory. False if it does not fit. */
+  default boolean takes(long more) {
+    charge(more);
+    return true;
+  }
+
+  /** The command has dropped so much of what it has taken. */
+  default void onDropped(long fewer) {}
+
   /**
    * Reads values whose size the command has just learned, now or when there is room for them. If none comes in time,
    * the command ends with an error.

@@ -290,11 +290,15 @@ public final class KeyRequests {
     var outcomes = new Outcome[requests.size()];
     sendEach(requests, by, (outcome, place) -> {
       if (outcome instanceof Outcome.Found found) {
-        by.memory().charge(
-            found.record().heldBytes() + (found.surveys().isEmpty() ? 0 : found.surveys().getFirst().heldBytes()));
+        by.memory().charge(heldBytes(found));
       }
       outcomes[place] = outcome;
     }, () -> whole.accept(outcomes));
+  }
+
+  /** The memory of the values in an outcome. */
+  public static long heldBytes(Outcome.Found found) {
+    return found.record().heldBytes() + (found.surveys().isEmpty() ? 0 : found.surveys().getFirst().heldBytes());
   }
 
   /**
@@ -314,7 +318,8 @@ public final class KeyRequests {
         (outcome, place) -> facts.onOutcome(ValueReplies.certain(outcome, Selected.NONE), place), () -> {});
   }
 
-  private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
+  /** The caller counts the memory of the outcomes that it keeps. */
+  public void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
       Action end) {
     if (requests.stream().anyMatch(request -> prerequisites.concern(request, by))) {
       new InParts(requests, (part, outcomes) -> IntStream.range(0, part.size())

@@ -511,8 +511,19 @@ final class CommandDispatch {
     }
 
     @Override
+    public boolean takes(long more) {
+      return memory.takes(more);
+    }
+
+    @Override
+    public void onDropped(long fewer) {
+      memory.onDropped(fewer);
+    }
+
+    /** A refusal says that nothing was changed. So only a command that reads waits, and no transaction. */
+    @Override
     public void awaitRoom(long valueBytes, Action read) {
-      if (readBytes > 0 || valueBytes <= MemoryShare.LARGE_BYTES) {
+      if (readBytes > 0 || valueBytes <= MemoryShare.LARGE_BYTES || !command.onlyReads()) {
         read.run();
         return;
       }

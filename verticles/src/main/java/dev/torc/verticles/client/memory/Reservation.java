@@ -82,11 +82,22 @@ public final class Reservation implements CommandMemory, AutoCloseable {
       throw new NoRoomException(ErrorCode.ERR.text(use.subject + " needs more than the " + mostBytes
           + " bytes of memory that " + use.key + " leaves for it"));
     }
-    if (isClosed || !raise(bytes + more)) {
+    if (!takes(more)) {
       throw new NoRoomException(
           ErrorCode.BUSY.text("other commands take all the memory of " + use.key + ", try again later"));
     }
-    bytes += more;
+  }
+
+  @Override
+  public boolean takes(long more) {
+    boolean fits = !exceeds(more) && !isClosed && raise(bytes + more);
+    bytes += fits ? more : 0;
+    return fits;
+  }
+
+  @Override
+  public void onDropped(long fewer) {
+    resize(Math.max(0, bytes - fewer));
   }
 
   /** Whether so much more would not fit even if no other client held memory. */
