@@ -7,6 +7,7 @@ import dev.torc.cluster.commit.level.GatherCoordination;
 import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
@@ -62,6 +63,9 @@ public final class PublicationCoordination extends CompositeCoordination {
   private static final int PAGE_ELEMENTS = 500;
   private static final int PAGE_BYTES = 1 << 20;
   private static final int MOST_SENDS = 5;
+  /** A page shares the queues between the nodes with the writes of earlier pages, and with other clients. */
+  private static final int MOST_PAUSES = 50;
+  private static final long PAUSE_MILLIS = 50;
   private static final Outcome CHANGED = new Outcome.Refused(Outcome.Reason.CONTENTION,
       "the command is too large for one batch, and its source has changed while it was copied; nothing was applied");
 
@@ -83,6 +87,8 @@ public final class PublicationCoordination extends CompositeCoordination {
   private int nextPlace;
   private Outcome published;
   private boolean isReading;
+  /** How often the next page has found no room. */
+  private int pauses;
   private boolean writesAlone;
   /** The elements of one write. They are fewer if the destination has large values of the same names. */
   private int writtenElements = PAGE_ELEMENTS;
@@ -132,6 +138,8 @@ public final class PublicationCoordination extends CompositeCoordination {
       finish(outcome instanceof Outcome.Refused missed
           ? new Outcome.Uncertain("the command is applied on a majority, but " + missed.detail().replace("read ", ""))
           : published, context);
+    } else if (part == PAGE && Refusals.lacksRoom(outcome) && pauses++ < MOST_PAUSES) {
+      context.wakeAfter(this, PAUSE_MILLIS);
     } else if (!(outcome instanceof Outcome.Found found)) {
       onPublished(outcome, context);
     } else if (part == SOURCE) {
@@ -141,6 +149,12 @@ public final class PublicationCoordination extends CompositeCoordination {
     } else {
       onPage(found, context);
     }
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    isReading = false;
+    goOn(context);
   }
 
   private void onSource(StoredRecord source, EventContext context) {
@@ -174,6 +188,7 @@ public final class PublicationCoordination extends CompositeCoordination {
       return;
     }
     isReading = false;
+    pauses = 0;
     nextPlace = found.lastPlace() + 1;
     var written = original.written();
     for (var element : found.record().elements()) {

@@ -16,7 +16,11 @@ import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.mutant.CollectionMutants;
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
@@ -30,6 +34,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,6 +64,35 @@ class LargeCopyTest {
   void readersOfACopyThatHidesNothingSeeAPart() {
     assertThat(IntStream.rangeClosed(1, 10)
         .anyMatch(seed -> seenDuringCopy(new CollectionMutants.HidesNothing(), seed).size() > 2)).isTrue();
+  }
+
+  @Test
+  void aPageThatFindsNoRoomIsReadAgain() {
+    copyWithoutRoomFor(10);
+    assertThat(done()).isTrue();
+    assertThat(members(TO)).hasSize(MEMBERS);
+  }
+
+  @Test
+  void aCopyThatNeverFindsRoomNamesTheLimit() {
+    copyWithoutRoomFor(Integer.MAX_VALUE);
+    assertThat(((Outcome.Refused) moved.getFirst()).detail()).contains("engine.queue-limit");
+  }
+
+  private void copyWithoutRoomFor(int pages) {
+    var refused = new AtomicInteger();
+    begin(new Mutant() {
+      @Override
+      public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+        return step instanceof StoreStep.FetchPage && refused.getAndDecrement() > 0
+            ? StoreAnswer.Failed.withoutRoom("engine.queue-limit")
+            : super.perform(store, step, now);
+      }
+    }, 1);
+    write(FROM, IntStream.range(0, MEMBERS), "new");
+    refused.set(pages);
+    transfer(true, false);
+    awaitEnd();
   }
 
   /** How many members readers see, and with which values. */
