@@ -74,6 +74,13 @@ final class Trial {
 
   private void judge(Object reply, List<List<String>> request, RespSocket model) {
     var errors = Replies.errors(reply);
+    if (form.has('q') && tried.level() == Level.STRONG) {
+      outcome = "refused: no such level";
+      if (errors.isEmpty() || !errors.getFirst().contains("have no level strong")) {
+        faults.add("must refuse the level, but the reply is " + Replies.brief(reply));
+      }
+      return;
+    }
     if (!errors.isEmpty()
         && (!form.has('e') || (tried.mayBeRefused() && REFUSAL.matcher(errors.getFirst()).matches()))) {
       outcome = "refused: " + Replies.brief(errors.getFirst());
