@@ -16,6 +16,7 @@ import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.ValueReplies;
 import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
@@ -243,9 +244,10 @@ final class MergedCommands {
       return true;
     }
 
+    /** The reply may be large too, and a whole pipeline may give up at once. */
     private void giveUp() {
       by.memory().onDropped(takenBytes);
-      otherwise.orElseThrow().run();
+      by.memory().awaitRoom(Outlines.PIECE_BYTES, otherwise.orElseThrow());
     }
 
     /** A fallback cannot list elements. It has counted for the key's record, so one replica lists them then. */
