@@ -54,8 +54,8 @@ final class MergedCommands {
   }
 
   /**
-   * @param otherwise takes over a read that finds no room for its data, and a write of one key that needs too much
-   *   memory. Nothing is written then. If it is empty, they get an error
+   * @param otherwise takes over a read, or a write of one key, that needs too much memory. Nothing is written then. If
+   *   it is empty, they get an error
    */
   void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Optional<Action> otherwise) {
     if (command instanceof DataCommand.Del del) {
@@ -149,7 +149,7 @@ final class MergedCommands {
     private final long seed = requests.loop().random().nextLong();
     private final MergedRun run = new MergedRun(nowMillis, seed, blocks);
     private long takenBytes;
-    private boolean lacksRoom;
+    private boolean isTooLarge;
 
     private Reading(Command command, ConnectionTerms by, Consumer<RespValue> reply, Optional<Action> otherwise) {
       this.command = command;
@@ -221,10 +221,10 @@ final class MergedCommands {
     private void gather(List<Need.Look> looks, List<Request.Read> reads) {
       var outcomes = new Outcome[reads.size()];
       requests.sendEach(reads, by, (outcome, place) -> {
-        lacksRoom = lacksRoom || !keeps(outcome);
-        outcomes[place] = lacksRoom ? null : outcome;
+        isTooLarge = isTooLarge || !keeps(outcome);
+        outcomes[place] = isTooLarge ? null : outcome;
       }, () -> {
-        if (lacksRoom) {
+        if (isTooLarge) {
           giveUp();
         } else {
           onOutcomes(looks, outcomes);
@@ -232,19 +232,21 @@ final class MergedCommands {
       });
     }
 
-    /** Counts the memory of the outcome. A command that cannot give up ends with an error if there is none. */
+    /**
+     * Counts the memory of the outcome. A read does not give up for a lack of room that others cause. A whole pipeline
+     * would then be ordered, and its replies would fill the heap.
+     */
     private boolean keeps(Outcome outcome) {
       long bytes = outcome instanceof Outcome.Found found ? heldBytes(found) : 0;
-      if (!command.onlyReads() || otherwise.isEmpty()) {
-        by.memory().charge(bytes);
-      } else if (Refusals.lacksRoom(outcome) || !by.memory().takes(bytes)) {
+      if (command.onlyReads() && otherwise.isPresent() && by.memory().exceeds(bytes)) {
         return false;
       }
+      by.memory().charge(bytes);
       takenBytes += bytes;
       return true;
     }
 
-    /** The reply may be large too, and a whole pipeline may give up at once. */
+    /** The reply may be large too. */
     private void giveUp() {
       by.memory().onDropped(takenBytes);
       by.memory().awaitRoom(Outlines.PIECE_BYTES, otherwise.orElseThrow());

@@ -23,10 +23,7 @@ class ReplyPipelineTest {
     long second = pipeline.open(RespVersion.RESP2);
     pipeline.complete(second, RespValue.integer(2));
     assertThat(pipeline.drainTo(out, Integer.MAX_VALUE, Long.MAX_VALUE)).isFalse();
-    assertThat(pipeline.awaitsEarlier(first)).isFalse();
-    assertThat(pipeline.awaitsEarlier(second)).isTrue();
     pipeline.complete(first, RespValue.integer(1));
-    assertThat(pipeline.awaitsEarlier(second)).isFalse();
     assertThat(drained(pipeline)).isEqualTo(":1 :2");
     assertThat(pipeline.isEmpty()).isTrue();
   }

@@ -65,7 +65,7 @@ class LargeCollectionTest {
   }
 
   @Test
-  void aMergedReadThatFindsNoRoomIsOrdered() {
+  void aMergedReadThatNeedsTooMuchMemoryIsOrdered() {
     names(0, 40).forEach(name -> client.ask("HSET long " + name + "x".repeat(50_000) + " " + name));
     assertThat(client.ask("KV.LEVEL READ ONE")).doesNotStartWith("-");
     assertThat(client.ask("HVALS long")).containsSubsequence(names(0, 40).toList());

@@ -40,9 +40,6 @@ public final class ReplyHold {
   /** After a start, reads of small values queue too, because their sizes are assumed. That must cause no error. */
   private static final int TIMEOUTS_IF_ASSUMED = 20;
 
-  /** Reads that have reserved their memory before they start stay below this multiple of the limit. */
-  private static final int TIMES_BEHIND = 2;
-
   /** A value that is read may be here twice, because a peer sends it or gets it as a repair. */
   private static final long COPIES = 2;
   /** A full pipeline of commands that make smaller values stays within a few MB. */
@@ -220,15 +217,6 @@ public final class ReplyHold {
    */
   public boolean admits(int times, long overheadBytes) {
     return share.othersHeld() + overheadBytes <= times * share.limitBytes();
-  }
-
-  /**
-   * Whether there is room for a large reply that must wait for an earlier one. No client can read it meanwhile.
-   *
-   * @param heldBytes the connection's replies that are not sent yet
-   */
-  public boolean admitsBehind(long heldBytes) {
-    return heldBytes <= TIMES_BEHIND * share.limitBytes();
   }
 
   /**

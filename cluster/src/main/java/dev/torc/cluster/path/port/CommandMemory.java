@@ -8,10 +8,9 @@ public interface CommandMemory {
   /** If the memory does not fit, an exception ends the command. */
   void charge(long more);
 
-  /** The same for a command that can go on without the memory. False if it does not fit. */
-  default boolean takes(long more) {
-    charge(more);
-    return true;
+  /** Whether so much more would not fit even if no other client held memory. */
+  default boolean exceeds(long more) {
+    return false;
   }
 
   /** The command has dropped so much of what it has taken. */

@@ -19,7 +19,7 @@ final class CommandDocs {
       | argument | meaning |
       |---|---|
       | *level* | `one`, `quorum`, `all`, `sloppy`, `local_quorum`, `each_quorum`, `strong`, or a number of replicas; `any` \
-      for writes. `KV.` commands on fields and items refuse `strong`. Upper or lower case. \
+      for writes. `KV.GET` with `FIELD` refuses `strong`. Upper or lower case. \
       See [levels](../programs/consistency.md) |
       | `R n`, `W n` | a level of 1 to 16 replicas |
       | `default` (`KV.LEVEL` only) | removes the connection's level. The key's policy or the configuration decides \

@@ -63,10 +63,6 @@ final class ClientOutput {
         && !replies.admits(onlyReads ? 1 : TIMES_FOR_WRITES, overheadBytes)) {
       return onlyReads ? refuse(ticket, OutcomeReplies.NO_ROOM) : OutcomeReplies.NO_ROOM;
     }
-    if (onlyReads && bytes > ByteBudget.LARGE_BYTES && !replies.admitsBehind(heldBytes)
-        && pipeline.awaitsEarlier(ticket)) {
-      return refuse(ticket, OutcomeReplies.NO_ROOM);
-    }
     pipeline.complete(ticket, reply);
     heldBytes += bytes;
     overheadBytes += overhead;

@@ -511,8 +511,8 @@ final class CommandDispatch {
     }
 
     @Override
-    public boolean takes(long more) {
-      return memory.takes(more);
+    public boolean exceeds(long more) {
+      return memory.exceeds(more);
     }
 
     @Override

@@ -82,17 +82,11 @@ public final class Reservation implements CommandMemory, AutoCloseable {
       throw new NoRoomException(ErrorCode.ERR.text(use.subject + " needs more than the " + mostBytes
           + " bytes of memory that " + use.key + " leaves for it"));
     }
-    if (!takes(more)) {
+    if (isClosed || !raise(bytes + more)) {
       throw new NoRoomException(
           ErrorCode.BUSY.text("other commands take all the memory of " + use.key + ", try again later"));
     }
-  }
-
-  @Override
-  public boolean takes(long more) {
-    boolean fits = !exceeds(more) && !isClosed && raise(bytes + more);
-    bytes += fits ? more : 0;
-    return fits;
+    bytes += more;
   }
 
   @Override
@@ -100,7 +94,7 @@ public final class Reservation implements CommandMemory, AutoCloseable {
     resize(Math.max(0, bytes - fewer));
   }
 
-  /** Whether so much more would not fit even if no other client held memory. */
+  @Override
   public boolean exceeds(long more) {
     return more > mostBytes - bytes;
   }
