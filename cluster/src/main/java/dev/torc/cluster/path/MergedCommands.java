@@ -54,8 +54,8 @@ final class MergedCommands {
   }
 
   /**
-   * @param otherwise takes over a read, or a write of one key, that needs too much memory. Nothing is written then. If
-   *   it is empty, they get an error
+   * @param otherwise takes over a read, or a write of one key, that finds no room for its data. Nothing is written
+   *   then. If it is empty, they get an error
    */
   void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Optional<Action> otherwise) {
     if (command instanceof DataCommand.Del del) {
@@ -149,7 +149,7 @@ final class MergedCommands {
     private final long seed = requests.loop().random().nextLong();
     private final MergedRun run = new MergedRun(nowMillis, seed, blocks);
     private long takenBytes;
-    private boolean isTooLarge;
+    private boolean lacksRoom;
 
     private Reading(Command command, ConnectionTerms by, Consumer<RespValue> reply, Optional<Action> otherwise) {
       this.command = command;
@@ -188,7 +188,7 @@ final class MergedCommands {
         return () -> read(needs);
       }
       var executed = isAside ? withEncodedReply(result.get()) : result.get();
-      if (executed.isTooLarge() && (command.onlyReads() || command.keys().size() == 1)) {
+      if (executed.isTooLarge() && mayBeOrdered()) {
         return otherwise.isPresent() ? this::giveUp : () -> reply.accept(executed.reply());
       }
       // New items are named by times, and the write must be later than all of them.
@@ -221,10 +221,10 @@ final class MergedCommands {
     private void gather(List<Need.Look> looks, List<Request.Read> reads) {
       var outcomes = new Outcome[reads.size()];
       requests.sendEach(reads, by, (outcome, place) -> {
-        isTooLarge = isTooLarge || !keeps(outcome);
-        outcomes[place] = isTooLarge ? null : outcome;
+        lacksRoom = lacksRoom || !keeps(outcome);
+        outcomes[place] = lacksRoom ? null : outcome;
       }, () -> {
-        if (isTooLarge) {
+        if (lacksRoom) {
           giveUp();
         } else {
           onOutcomes(looks, outcomes);
@@ -232,24 +232,27 @@ final class MergedCommands {
       });
     }
 
-    /**
-     * Counts the memory of the outcome. A read does not give up for a lack of room that others cause. A whole pipeline
-     * would then be ordered, and its replies would fill the heap.
-     */
+    private boolean mayBeOrdered() {
+      return command.onlyReads() || command.keys().size() == 1;
+    }
+
+    /** Counts the memory of the outcome. A command that cannot give up ends with an error if there is none. */
     private boolean keeps(Outcome outcome) {
       long bytes = outcome instanceof Outcome.Found found ? heldBytes(found) : 0;
-      if (command.onlyReads() && otherwise.isPresent() && by.memory().exceeds(bytes)) {
+      if (otherwise.isEmpty() || !mayBeOrdered()) {
+        by.memory().charge(bytes);
+      } else if (Refusals.lacksRoom(outcome) || !by.memory().takes(bytes)) {
         return false;
       }
-      by.memory().charge(bytes);
       takenBytes += bytes;
       return true;
     }
 
-    /** The reply may be large too. */
+    /** A whole pipeline may give up at once, and each reply may be large. Together they would fill the heap. */
     private void giveUp() {
-      by.memory().onDropped(takenBytes);
-      by.memory().awaitRoom(Outlines.PIECE_BYTES, otherwise.orElseThrow());
+      var memory = by.memory();
+      memory.onDropped(takenBytes);
+      memory.awaitTurn(() -> memory.awaitRoom(Outlines.PIECE_BYTES, otherwise.orElseThrow()));
     }
 
     /** A fallback cannot list elements. It has counted for the key's record, so one replica lists them then. */

@@ -30,6 +30,8 @@ class LargeDataTest {
   private static final String SHAPE = System.getProperty("memory.shape", "");
   private static final String COMMAND = System.getProperty("memory.command", "");
   // .ci/long also runs: memory.shape=slot-string memory.command=GETRANGE memory.path=ONE.at.no
+  // .ci/long also runs: memory.shape=few-names memory.command=HGETALL|HSCAN memory.path=ONE
+  // .ci/long also runs: memory.shape=few-zset memory.command=ZREMRANGEBYRANK memory.path=ONE.at.no
   private static final String PATH = System.getProperty("memory.path", "");
   private static final boolean HAS_FEW_SHAPES = !TestSize.IS_FULL && COMMAND.isEmpty();
   /** The short size has these shapes, and one that the seed draws. */

@@ -74,6 +74,16 @@ public final class ReplyPipeline {
     return ticket < head;
   }
 
+  /** Whether a request before this one has no reply yet. */
+  public boolean awaitsEarlier(long ticket) {
+    for (long earlier = head; earlier < ticket; earlier++) {
+      if (replies[place(earlier)] == null) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The number of requests whose replies are not written yet. */
   public int inFlight() {
     return (int) (tail - head);

@@ -322,6 +322,11 @@ public final class ReplyHold {
     startWaiting();
   }
 
+  /** Whether the unsent replies of this connection alone reach the limit. */
+  public boolean isFull() {
+    return unsentBytes >= share.limitBytes();
+  }
+
   public boolean holds() {
     return unsentBytes > 0;
   }

@@ -8,9 +8,10 @@ public interface CommandMemory {
   /** If the memory does not fit, an exception ends the command. */
   void charge(long more);
 
-  /** Whether so much more would not fit even if no other client held memory. */
-  default boolean exceeds(long more) {
-    return false;
+  /** The same for a command that can go on without the memory. False if it does not fit. */
+  default boolean takes(long more) {
+    charge(more);
+    return true;
   }
 
   /** The command has dropped so much of what it has taken. */
@@ -22,5 +23,10 @@ public interface CommandMemory {
    */
   default void awaitRoom(long valueBytes, Action read) {
     read.run();
+  }
+
+  /** Goes on when all earlier commands of the connection have their replies. */
+  default void awaitTurn(Action step) {
+    step.run();
   }
 }

@@ -6,6 +6,7 @@ import dev.torc.cluster.path.Entrance;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.ReplyHold;
+import dev.torc.cluster.path.order.ReplyTurns;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.cluster.path.port.CommandScope;
@@ -26,7 +27,6 @@ import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
-import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.ReplyPipeline;
@@ -58,8 +58,6 @@ final class CommandDispatch {
   private static final int FEW_WORDS = 64;
   /** With more memory in its transactions, a connection reads no further one before EXEC is answered. */
   private static final long MOST_PIPELINED_BYTES = 1 << 20;
-  private static final List<String> WHILE_LISTENING = List.of("subscribe", "psubscribe", "ssubscribe", "unsubscribe",
-      "punsubscribe", "sunsubscribe", "ping", "quit", "reset");
 
   private final ClientConnection connection;
   private final ClientLoop loop;
@@ -67,6 +65,7 @@ final class CommandDispatch {
   private final ReplyPipeline pipeline;
   private final InputHold input;
   private final ReplyHold replies;
+  private final ReplyTurns turns;
   private final Listener listener;
   private final Tracker tracker;
   private final KeyOrder order = new KeyOrder();
@@ -75,6 +74,7 @@ final class CommandDispatch {
   /** The memory of transactions, and of a command that waits for long. */
   private final Reservation kept;
   private final CommandQueue transaction;
+  private final CommandChecks checks;
   /** The part of {@link #kept} that unanswered EXECs hold. They may outlast the connection. */
   private long execBytes;
   /** The keys of all commands in progress. Each key is a request to the coordinator. */
@@ -104,12 +104,14 @@ final class CommandDispatch {
     this.pipeline = pipeline;
     this.input = input;
     this.replies = replies;
+    this.turns = new ReplyTurns(pipeline);
     this.listener = listener;
     this.tracker = connection.tracker();
     this.entrance = new Entrance(loop.admission(), connection::readOn);
     this.time = new TimeShare(SystemClock::nanos, task -> loop.later(1, task), connection::readOn);
     this.kept = Reservation.forTransaction(loop.memory());
     this.transaction = new CommandQueue(kept);
+    this.checks = new CommandChecks(connection, transaction);
   }
 
   void onClosed() {
@@ -117,6 +119,7 @@ final class CommandDispatch {
     closedNanos = SystemClock.nanos();
     kept.closeExcept(execBytes);
     startHeld();
+    turns.close();
   }
 
   /**
@@ -159,7 +162,7 @@ final class CommandDispatch {
   /** The rules of a user may change while its command waits for an element. */
   void endDeniedWait() {
     if (awaited != null && !session.identity().isUnrestricted() && BlockingCommand.waits(awaited.command)
-        && denial(awaited.words, CommandTable.find(awaited.words)) instanceof Command.Refused refused) {
+        && checks.denial(awaited.words, CommandTable.find(awaited.words)) instanceof Command.Refused refused) {
       loop.clients().blocked().change(all -> all.end(session.id, Optional.of(RespValue.error(refused.error()))));
     }
   }
@@ -212,20 +215,20 @@ final class CommandDispatch {
   /** @param startNanos when the connection began to read this command and those that came with it */
   void onCommand(List<Bytes> sent, long startNanos) {
     var spec = CommandTable.find(sent);
-    if (hasLeftBlocked && !endsSession(parse(sent, spec))) {
+    if (hasLeftBlocked && !endsSession(checks.parse(sent, spec))) {
       // As in Redis. The command could take a job, or rely on a lock that was never granted.
       connection.end();
       return;
     }
     // Rights, limits and figures are those of the command in KV.ONCE.
-    var once = spec == OnceRules.SPEC && parse(sent, spec) instanceof KvCommand.Once it ? it : null;
+    var once = spec == OnceRules.SPEC && checks.parse(sent, spec) instanceof KvCommand.Once it ? it : null;
     var words = once == null ? sent : once.words();
     spec = once == null ? spec : CommandTable.find(words);
     var calls = loop.meters().of(spec);
     session.commandBeforeLast = session.lastCommand;
     session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
-    var refusal = refusal(words, spec);
-    var parsed = refusal == null ? parse(words, spec) : refusal;
+    var refusal = checks.refusal(words, spec);
+    var parsed = refusal == null ? checks.parse(words, spec) : refusal;
     var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
     if (excess != null) {
       refusal = new Command.Refused(excess);
@@ -243,7 +246,7 @@ final class CommandDispatch {
     }
     boolean wasOpen = transaction.isOpen();
     var command = transaction.next(spec == OnceRules.SPEC ? OnceRules.inner(words) : words, parsed,
-        refusal == null && isWellFormed(words, spec));
+        refusal == null && CommandChecks.isWellFormed(words, spec));
     var running = new Running(words, command, once, calls, startNanos);
     if (tracker.isOn()) {
       running.tracked = tracker.onCommand(command, transaction.isOpen() || calls.name().startsWith("client|"));
@@ -258,57 +261,9 @@ final class CommandDispatch {
     }
   }
 
-  /** Whether the table has a command with these words. The parser refuses all others, whatever the user and port. */
-  private static boolean isWellFormed(List<Bytes> words, CommandSpec spec) {
-    return spec != null && spec.accepts(words.size());
-  }
-
   /** The Java client cancels a wait by closing its side, and still needs the token of its session. */
   private static boolean endsSession(Command command) {
     return command instanceof KvCommand.SessionToken || command instanceof KvCommand.SessionEnd;
-  }
-
-  private Command parse(List<Bytes> words, CommandSpec spec) {
-    try {
-      var parsed = loop.parser().parse(words);
-      if (!isWellFormed(words, spec)) {
-        // No user was checked for it, so no rule of a port may replace the refusal.
-        return parsed;
-      }
-      if (connection.isStandalone() && spec.name().startsWith("cluster|")) {
-        return new Command.Refused(Errors.NO_CLUSTER);
-      }
-      return connection.isSentinel() ? SentinelRules.atSentinelPort(words, parsed) : SentinelRules.atOtherPort(parsed);
-    } catch (RuntimeException | StackOverflowError fault) {
-      LOG.error("a command of {} could not be parsed", session.address, fault);
-      return new Command.Refused(ErrorCode.ERR.text("fault of the node: " + fault + "; the command did not run"));
-    }
-  }
-
-  /** The answer to a command that the connection does not take in its present state; null if it does. */
-  private Command refusal(List<Bytes> words, CommandSpec spec) {
-    var denied = session.identity().isUnrestricted() ? null : denial(words, spec);
-    if (denied != null || spec == null) {
-      return denied;
-    }
-    if (connection.mayOnlyListen() && !WHILE_LISTENING.contains(spec.name())) {
-      return new Command.Refused(Errors.whileListening(spec.name()));
-    }
-    return transaction.isOpen() && spec.flags().contains("no_multi")
-        ? new Command.Refused(Errors.NOT_IN_TRANSACTION)
-        : null;
-  }
-
-  /** The answer to a command that the client may not run; null if it may. Other errors come first, as in Redis. */
-  private Command denial(List<Bytes> words, CommandSpec spec) {
-    if (!isWellFormed(words, spec)) {
-      return null;
-    }
-    if (!session.identity().isKnown()) {
-      return spec.flags().contains("no_auth") ? null : new Command.Refused(Errors.NO_AUTH);
-    }
-    var moment = transaction.isOpen() ? AclLog.Moment.MULTI : AclLog.Moment.TOPLEVEL;
-    return connection.denial(spec, words, moment).map(denial -> new Command.Refused(denial.error(spec))).orElse(null);
   }
 
   private boolean hold(List<Bytes> words, CommandSpec spec, Command command) {
@@ -510,9 +465,12 @@ final class CommandDispatch {
       memory.charge(more);
     }
 
+    /** A reply behind an unanswered command cannot leave, so such replies must not pile up. */
     @Override
-    public boolean exceeds(long more) {
-      return memory.exceeds(more);
+    public boolean takes(long more) {
+      boolean wouldPileUp = memory.bytes() + more > MemoryShare.LARGE_BYTES && replies.isFull()
+          && pipeline.awaitsEarlier(ticket);
+      return !wouldPileUp && memory.takes(more);
     }
 
     @Override
@@ -533,6 +491,12 @@ final class CommandDispatch {
         resume(read);
       }, () -> answer(OutcomeReplies.NO_ROOM));
       watchWaitForRoom();
+    }
+
+    @Override
+    public void awaitTurn(Action step) {
+      onWait();
+      turns.await(ticket, () -> resume(step));
     }
 
     private void watchWaitForRoom() {
@@ -680,6 +644,7 @@ final class CommandDispatch {
       if (claim != null) {
         claim.done();
       }
+      turns.onReply();
     }
 
     /** A command that waits as long as its client wants is not slow. */

@@ -82,11 +82,17 @@ public final class Reservation implements CommandMemory, AutoCloseable {
       throw new NoRoomException(ErrorCode.ERR.text(use.subject + " needs more than the " + mostBytes
           + " bytes of memory that " + use.key + " leaves for it"));
     }
-    if (isClosed || !raise(bytes + more)) {
+    if (!takes(more)) {
       throw new NoRoomException(
           ErrorCode.BUSY.text("other commands take all the memory of " + use.key + ", try again later"));
     }
-    bytes += more;
+  }
+
+  @Override
+  public boolean takes(long more) {
+    boolean fits = !exceeds(more) && !isClosed && raise(bytes + more);
+    bytes += fits ? more : 0;
+    return fits;
   }
 
   @Override
@@ -94,8 +100,7 @@ public final class Reservation implements CommandMemory, AutoCloseable {
     resize(Math.max(0, bytes - fewer));
   }
 
-  @Override
-  public boolean exceeds(long more) {
+  private boolean exceeds(long more) {
     return more > mostBytes - bytes;
   }
 
