@@ -537,6 +537,21 @@ class TransferTest {
     assertThat(call(cluster.port(0), "HGETALL", "h")).isEqualTo(List.of("kept", "1"));
   }
 
+  @Test
+  @Tag("long")
+  void aPendingEntryThatTheSourceRemovesWithoutACommandForItsReplicasIsRemoved() {
+    var source = keep(RedisServer.startRecent("redis", OPEN));
+    follow(source);
+    awaitFollowed(source);
+
+    write(source, "SELECT 1; XADD s 1-1 a 1; XADD s 2-1 a 2; XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >;"
+        + " XDEL s 1-1; XDELEX s DELREF IDS 1 1-1; RENAME s t; MOVE t 0");
+    assertSucceeds(run("import", address(source), "--finish"));
+
+    assertThat(call(cluster.port(0), "XPENDING", "t", "g"))
+        .isEqualTo(List.of(1L, "2-1", "2-1", List.of(List.of("c", "1"))));
+  }
+
   /** It leaves a node dead, so it comes last. */
   @Test
   @Order(Integer.MAX_VALUE)

@@ -80,13 +80,20 @@ public final class Follower implements Replay.Source {
       replay.begin(link.start());
       Files.deleteIfExists(link.snapshot());
       replay.readFrom(link.log().from(applied()));
-      do {
-        step();
-      } while (finishes ? !lag.isNone(replay.isAtHeartbeat()) || hasStale : !context.state().isAskedToEnd());
+      follow(finishes);
+      if (finishes && replay.markUnloggedRemovals(source)) {
+        follow(true);
+      }
       return this;
     } catch (IOException failed) {
       throw ImportState.failure(context.state().directory(), failed);
     }
+  }
+
+  private void follow(boolean finishes) throws IOException {
+    do {
+      step();
+    } while (finishes ? !lag.isNone(replay.isAtHeartbeat()) || hasStale : !context.state().isAskedToEnd());
   }
 
   private long applied() {

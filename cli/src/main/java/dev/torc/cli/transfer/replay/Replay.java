@@ -311,6 +311,13 @@ public final class Replay {
     context.cluster().refusal(key).ifPresentOrElse(why -> context.report().skip(key, why), () -> stale.add(key));
   }
 
+  /** Returns whether any key is stale now. */
+  boolean markUnloggedRemovals(KeyServer server) {
+    new UnloggedRemovals(context, server, target).streams().forEach(this::markStale);
+    stale.save();
+    return !stale.isEmpty();
+  }
+
   /** These keys have the values that the source had at the checkpoint. */
   void onRepaired(List<DumpedPart.Head> keys) {
     stale.remove(keys).forEach(removal -> demand(List.of(removal), applied));
