@@ -73,6 +73,22 @@ class LargeCollectionTest {
     assertThat(client.ask("HGETALL small")).contains("field", "value");
   }
 
+  /** Each command fits alone. Together they read many times the limit. */
+  @Test
+  void aPipelineOfMergedCommandsThatFindNoRoomIsOrdered() {
+    var keys = names(0, 30).toList();
+    keys.forEach(key -> names(0, 6).forEach(name -> client.ask("ZADD " + key + " 1 " + name + "x".repeat(50_000))));
+    assertThat(client.ask("KV.LEVEL READ ONE WRITE ONE")).doesNotStartWith("-");
+    assertThat(client.askAll(forEach(keys, "ZRANGE %s 0 -1"))).hasSameSizeAs(keys)
+        .allMatch(reply -> reply.contains("name0x") && reply.contains("name5x"));
+    assertThat(client.askAll(forEach(keys, "ZREMRANGEBYRANK %s 1 -1"))).containsOnly(":5");
+    assertThat(client.askAll(forEach(keys, "ZCARD %s"))).containsOnly(":1");
+  }
+
+  private static String[] forEach(List<String> keys, String command) {
+    return keys.stream().map(key -> command.replace("%s", key)).toArray(String[]::new);
+  }
+
   /** The result needs pieces, and is computed from a source that keeps changing. */
   @Test
   void aLargeStoreSucceedsBesideAWriterOfItsSource() {
