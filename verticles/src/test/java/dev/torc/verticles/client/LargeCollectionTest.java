@@ -20,6 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Collections that do not fit into the memory for replies. */
 class LargeCollectionTest {
   private static final int SIZE = 10_000;
+  /** With one replica, ONE is a majority, and its commands are ordered. */
+  private static final String MERGING = "KV.LEVEL READ LOCAL_QUORUM WRITE LOCAL_QUORUM";
 
   @TempDir
   private Path directory;
@@ -67,7 +69,7 @@ class LargeCollectionTest {
   @Test
   void aMergedReadThatNeedsTooMuchMemoryIsOrdered() {
     names(0, 40).forEach(name -> client.ask("HSET long " + name + "x".repeat(50_000) + " " + name));
-    assertThat(client.ask("KV.LEVEL READ ONE")).doesNotStartWith("-");
+    assertThat(client.ask(MERGING)).doesNotStartWith("-");
     assertThat(client.ask("HVALS long")).containsSubsequence(names(0, 40).toList());
     assertThat(client.ask("SMEMBERS set")).startsWith("-ERR the collection is too large for one reply");
     assertThat(client.ask("HGETALL small")).contains("field", "value");
@@ -78,9 +80,15 @@ class LargeCollectionTest {
   void aPipelineOfMergedCommandsThatFindNoRoomIsOrdered() {
     var keys = names(0, 30).toList();
     keys.forEach(key -> names(0, 6).forEach(name -> client.ask("ZADD " + key + " 1 " + name + "x".repeat(50_000))));
-    assertThat(client.ask("KV.LEVEL READ ONE WRITE ONE")).doesNotStartWith("-");
+    assertThat(client.ask(MERGING)).doesNotStartWith("-");
     assertThat(client.askAll(forEach(keys, "ZRANGE %s 0 -1"))).hasSameSizeAs(keys)
         .allMatch(reply -> reply.contains("name0x") && reply.contains("name5x"));
+    try (var leaving = node.connect()) {
+      leaving.ask(MERGING);
+      leaving.send(forEach(keys, "ZRANGE %s 0 -1"));
+      leaving.read();
+    }
+    node.assertNothingIsHeld();
     assertThat(client.askAll(forEach(keys, "ZREMRANGEBYRANK %s 1 -1"))).containsOnly(":5");
     assertThat(client.askAll(forEach(keys, "ZCARD %s"))).containsOnly(":1");
   }
