@@ -48,6 +48,8 @@ public final class BackupSteps {
   private final LedgerWorker ledger;
   private final Path data;
   private final Path backups;
+  /** Whether the unfinished copy is whole, and was made within a hold. A failed step may have left another one. */
+  private volatile boolean isTaken;
 
   BackupSteps(Database database, LedgerWorker ledger) {
     this.ledger = ledger;
@@ -67,7 +69,7 @@ public final class BackupSteps {
     requireNone(name);
     step(open -> {
       Files.createDirectories(backups);
-      DirectoryTree.delete(backups.resolve(UNFINISHED));
+      deleteUnfinished();
       var tables = data.resolve(Tables.DIRECTORY);
       if (!Files.getAttribute(backups, DEVICE).equals(Files.getAttribute(tables, DEVICE))) {
         throw new EngineException(backups + " is on another file system than " + tables
@@ -120,11 +122,12 @@ public final class BackupSteps {
   public void take() {
     requireHold();
     step(open -> {
-      DirectoryTree.delete(backups.resolve(UNFINISHED));
+      deleteUnfinished();
       Files.createDirectories(backups.resolve(UNFINISHED));
       open.copyTo(backups.resolve(UNFINISHED).resolve(Backup.DATABASE));
     });
     requireHold();
+    isTaken = true;
   }
 
   /** @param id the same word for all nodes, and another one for each backup */
@@ -135,11 +138,16 @@ public final class BackupSteps {
   public Path finish(String directory, String name, String id, byte[] policies) {
     database.keepAll(0);
     requireNone(directory);
+    if (!isTaken) {
+      throw new EngineException("there is no copy for the backup " + name
+          + "; KV.BACKUP FINISH is allowed only after HOLD and TAKE have succeeded");
+    }
     step(open -> {
       var copy = backups.resolve(UNFINISHED);
       SyncedFile.write(copy.resolve(Backup.POLICIES), policies);
       new Backup(copy, NodeIdentity.inDirectory(data).id(), database.now().wallMillis(), name, id).seal();
       Files.move(copy, backups.resolve(directory), StandardCopyOption.ATOMIC_MOVE);
+      isTaken = false;
       SyncedFile.sync(backups);
     });
     LOG.info("this node's copy of the backup {} is complete, in {}", name, backups.resolve(directory));
@@ -156,12 +164,17 @@ public final class BackupSteps {
     try {
       if (isUnfinished) {
         database.keepAll(0);
-        DirectoryTree.delete(backups.resolve(UNFINISHED));
+        deleteUnfinished();
       }
       DirectoryTree.delete(backups.resolve(UPLOAD));
     } catch (IOException failed) {
       LOG.warn("the copy in {} cannot be deleted: {}", backups, failed.toString());
     }
+  }
+
+  private void deleteUnfinished() throws IOException {
+    isTaken = false;
+    DirectoryTree.delete(backups.resolve(UNFINISHED));
   }
 
   private void requireNone(String name) {

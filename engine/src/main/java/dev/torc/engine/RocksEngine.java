@@ -67,6 +67,7 @@ public final class RocksEngine implements AutoCloseable {
   private final OldestTombstone tombstones = new OldestTombstone();
   private final List<StorageShard> shards;
   private final LedgerWorker ledger;
+  private final BackupSteps backup;
   private final DiskWorker disks;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Thread upkeep;
@@ -87,6 +88,7 @@ public final class RocksEngine implements AutoCloseable {
     this.shards = List.copyOf(opened);
     this.disks = new DiskWorker(database, host, known);
     this.ledger = new LedgerWorker(database, shards, locks, late, host, disks::known);
+    this.backup = new BackupSteps(database, ledger);
     this.upkeep = new Thread(() -> keepUp(host), "torc-disk");
   }
 
@@ -380,7 +382,7 @@ public final class RocksEngine implements AutoCloseable {
 
   /** For a copy of the database while it is in use. */
   public BackupSteps backup() {
-    return new BackupSteps(database, ledger);
+    return backup;
   }
 
   /** The value that {@link #save} stored under the name. Blocks while it reads the disk. */

@@ -9,6 +9,7 @@ import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.engine.config.EngineException;
+import dev.torc.engine.files.NodeIdentity;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
@@ -68,6 +69,28 @@ class BackupHoldTest {
     stepMillis.set(100);
     assertThatThrownBy(engine.backup()::hold).hasMessageStartingWith("an ordered command was not decided within 5 s");
     assertThatThrownBy(engine.backup()::take).isInstanceOf(EngineException.class);
+  }
+
+  @Test
+  void onlyACopyThatWasTakenWithinItsHoldIsFinished() {
+    NodeIdentity.ofDirectory(directory, new SplittableRandom(1)).raise(directory);
+    assertNothingToFinish("untaken");
+    ask(new BatchStep.End(1, Verdict.COMMITTED, Optional.empty()));
+    engine.backup().hold();
+    // The hold ends between the two looks of the step.
+    stepMillis.set(BackupSteps.HOLD_MILLIS * 3 / 5);
+    assertThatThrownBy(engine.backup()::take).hasMessageStartingWith("the copy was not complete");
+    stepMillis.set(0);
+    assertNothingToFinish("late");
+    engine.backup().hold();
+    engine.backup().take();
+    assertThat(engine.backup().finish("night", "id", new byte[0])).isDirectory();
+    assertNothingToFinish("again");
+  }
+
+  private void assertNothingToFinish(String name) {
+    assertThatThrownBy(() -> engine.backup().finish(name, "id", new byte[0]))
+        .hasMessageStartingWith("there is no copy for the backup " + name);
   }
 
   private static BatchStep prepare(long id) {
