@@ -509,8 +509,15 @@ public final class OrderedCoordination extends Coordination {
       inquire(context);
     } else {
       context.end(this);
-      context.reply(this, shaped.apply(outcome));
+      context.reply(this, shaped.apply(certainIfRead(outcome)));
     }
+  }
+
+  /** A node or an event loop that loses a request calls it uncertain. A read has applied nothing. */
+  private Outcome certainIfRead(Outcome outcome) {
+    return onlyReads && outcome instanceof Outcome.Uncertain
+        ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer")
+        : outcome;
   }
 
   private boolean mayInquire(EventContext context) {
