@@ -21,8 +21,8 @@ import java.util.function.BiConsumer;
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
  * only after the locks that the step has found have ended. A read, or a step that lends, is then performed again. A
  * write is stored already, but three kinds are merged once more to learn what the batch has done. An increment returns
- * the whole count. A value with an expiry must replace a collection that the batch has created. A late write may rank
- * below a batch that has not seen it, and must then be made again.
+ * the whole count. A deletion, or a value with an expiry, must replace a collection that the batch has written. A late
+ * write may rank below a batch that has not seen it, and must then be made again.
  *
  * <p>
  * A level that must not depend on a majority waits for a limited time beyond the round trip, and then takes the first

@@ -144,6 +144,12 @@ public final class RecentWrites {
     }
   }
 
+  /** Whether a batch has made the last write of the key, after this time. Only the last few writes are searched. */
+  public boolean endsWithBatch(Key key, long sinceHlc) {
+    return unconfirmed.reversed().stream().limit(FEW_WRITES).filter(it -> it.key().equals(key)).findFirst()
+        .filter(it -> it.dot.actor() == Dot.BATCHES && it.dot.hlc() >= sinceHlc).isPresent();
+  }
+
   /** Writes of more keys than can be kept. Each had at least this many acknowledgements. */
   public void wroteMany(int replicas) {
     fewest = Math.min(fewest, replicas);

@@ -126,7 +126,7 @@ public abstract class Coordination {
     return false;
   }
 
-  /** Whether it writes a value that expires. A collection that stayed beside the value would return then. */
+  /** Whether it writes a deletion, or a value that expires. A collection beside either does not stay hidden. */
   public boolean mayUncoverCollection() {
     return false;
   }

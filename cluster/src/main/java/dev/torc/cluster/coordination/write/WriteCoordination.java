@@ -365,7 +365,7 @@ public final class WriteCoordination extends Coordination {
   @Override
   public boolean mayUncoverCollection() {
     var content = write.content();
-    return content.expiresAtMillis() != Content.NEVER && !content.isCollection()
+    return (content.isTombstone() || content.expiresAtMillis() != Content.NEVER) && !content.isCollection()
         && write.causality().context().isEmpty();
   }
 

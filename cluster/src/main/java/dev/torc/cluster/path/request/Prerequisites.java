@@ -63,6 +63,10 @@ record Prerequisites(KeyRequests requests) {
     }
   }
 
+  private long oneTimeoutAgo() {
+    return Hlc.atMillis(requests.loop().wallMillis() - requests.requirements().maxTimeoutMillis());
+  }
+
   // ---- Before a request that reads at a majority.
 
   /** SET with KEEPTTL reads the expiry there, unless fallbacks stand in. */
@@ -101,7 +105,7 @@ record Prerequisites(KeyRequests requests) {
 
     private void begin(boolean usesAnyKey) {
       var writes = by.writes().weak();
-      writes.expire(Hlc.atMillis(requests.loop().wallMillis() - requests.requirements().maxTimeoutMillis()));
+      writes.expire(oneTimeoutAgo());
       if (writes.hasHinted() && named.stream().anyMatch(writes::isSummarized)) {
         failed.accept(ONLY_HINTED);
         return;
@@ -201,21 +205,32 @@ record Prerequisites(KeyRequests requests) {
         (outcome, place) -> (OutcomeReplies.isError(outcome) ? failed : then).accept(outcome), () -> {});
   }
 
-  // ---- A plain deletion or increment in a session.
+  // ---- A plain deletion or increment.
 
   /**
    * The replica that stamps a deletion may lack the key, and would say that it did not exist. An increment waits for
    * what the session has seen, so that must be known exactly, and must not be reaped.
    */
   private boolean needsRead(Request request, ConnectionTerms by) {
-    if (by.session().isEmpty() || !(request instanceof Request.Write write) || Level.STRONG.equals(write.level())) {
+    if (!(request instanceof Request.Write write) || Level.STRONG.equals(write.level())) {
       return false;
+    }
+    if (by.session().isEmpty()) {
+      return deletesOwnBatch(write, by);
     }
     var seen = write.causality().seen();
     boolean isDropped = !by.session().get().isWhole(write.key());
     return write.content().isTombstone()
         ? isDropped || !seen.isNothing()
         : write.content().isIncrement() && (isDropped || (!seen.isNothing() && requests.mayBeReaped(seen)));
+  }
+
+  /**
+   * A batch answers before the replicas have merged it. Its value would stay below the deletion, and keep its space.
+   */
+  private boolean deletesOwnBatch(Request.Write write, ConnectionTerms by) {
+    return write.content().isTombstone() && write.causality().context().isEmpty()
+        && by.writes().endsWithBatch(write.key(), oneTimeoutAgo());
   }
 
   private void readFirst(Key key, Terms ofWrite, ConnectionTerms by, Consumer<Outcome> failed,
@@ -225,12 +240,15 @@ record Prerequisites(KeyRequests requests) {
         error -> failed.accept(OutcomeReplies.ofWrite(error)), then);
   }
 
+  /** Without a session, the write does not depend on the read. It may reach its level with replicas that catch up. */
   private void writeAfterRead(Request.Write write, ConnectionTerms by, Consumer<Outcome> then) {
-    readFirst(write.key(), write.terms(), by, then, found -> {
-      boolean existed = ValueReplies.latest((Outcome.Found) found, requests.loop()).isPresent();
+    Consumer<Outcome> failed = by.session().isPresent() ? then : error -> requests.askNow(write, false, by, then);
+    readFirst(write.key(), write.terms(), by, failed, outcomeOfRead -> {
+      var found = (Outcome.Found) outcomeOfRead;
+      boolean existed = ValueReplies.latest(found, requests.loop()).isPresent();
       var before = write.causality();
-      var causality = new Causality(before.context(), by.session().orElseThrow().seen(write.key()),
-          before.latestOnly(), before.untilMillis());
+      var seen = by.session().map(it -> it.seen(write.key())).orElseGet(() -> Context.of(found.record().version()));
+      var causality = new Causality(before.context(), seen, before.latestOnly(), before.untilMillis());
       requests.askNow(new Request.Write(write.key(), write.content(), false, causality, write.terms(), write.line()),
           false, by, outcome -> then.accept(outcome instanceof Outcome.Written it
               ? new Outcome.Written(it.dot(), existed, it.context(), it.replicas())

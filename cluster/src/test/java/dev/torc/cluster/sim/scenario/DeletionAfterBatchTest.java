@@ -5,20 +5,74 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** A deletion with the context of a batch arrives at the replicas before the outcome of that batch. */
+/** A plain deletion arrives at the replicas before the outcome of a batch that has answered its client. */
 class DeletionAfterBatchTest {
-  private final Schedule schedule = new Schedule().begin(3, false, "a").withQuickDisks();
+  private static final String MERGED = SimConnection.MERGED + "a";
+
+  private final Schedule schedule = new Schedule().begin(3, false, "a", MERGED).withQuickDisks();
+  /** It coordinates the deletion. */
+  private final int last = schedule.replicas(MERGED)[2];
+
+  private enum Lag {
+    ALL_LACK_THE_OUTCOME,
+    THE_LAST_ALSO_LACKS_THE_BATCH,
+    ONLY_THE_LAST_LACKS_BOTH
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void noValueOfItsOwnConnectionStaysBelowIt(Lag lag) {
+    var connection = schedule.connect(last);
+
+    assertThat(delete(connection, "APPEND " + MERGED + " v", connection, lag)).containsExactly(":1");
+
+    assertThat(callAtAll("KV.GET")).contains("siblings *0");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void itRemovesTheCollectionOfAnotherConnection(Lag lag) {
+    assertThat(delete(schedule.connect(last), "HINCRBY " + MERGED + " f 1", schedule.connect(last), lag))
+        .containsExactly(":1");
+
+    assertThat(callAtAll("EXISTS")).isEqualTo(":0");
+  }
+
+  private List<String> delete(SimConnection writer, String ordered, SimConnection deleter, Lag lag) {
+    var holds = new ArrayList<Schedule.Hold>();
+    if (lag != Lag.ALL_LACK_THE_OUTCOME) {
+      holds.add(schedule.hold(BatchStep.Prepare.class, Schedule.ANY, last));
+    }
+    holds.add(lag == Lag.ONLY_THE_LAST_LACKS_BOTH
+        ? schedule.hold(BatchStep.End.class, Schedule.ANY, last)
+        : schedule.hold(BatchStep.End.class, Schedule.ANY));
+    assertThat(schedule.call(writer, ordered)).containsExactly(":1");
+    var replies = schedule.pipe(deleter, "DEL " + MERGED);
+    schedule.pass(10);
+    holds.forEach(Schedule.Hold::release);
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+    return replies;
+  }
+
+  private String callAtAll(String command) {
+    return schedule.call(schedule.connect(0).at(Level.ALL), command + " " + MERGED).getFirst();
+  }
 
   @Test
-  void itReportsTheValueOfTheBatch() {
+  void withTheContextOfTheBatchItReportsItsValue() {
     int[] nodes = schedule.replicas("a");
     var key = Schedule.key("a");
     var outcomes = schedule.hold(BatchStep.End.class, nodes[0], nodes[1], nodes[2]);
