@@ -73,6 +73,11 @@ final class MergedCommands {
         || command instanceof SortedSetCommand.Add || command instanceof SortedSetCommand.Rem);
   }
 
+  /** A command that took a source for absent would store too little, or delete its destination. */
+  private static boolean needsCertainReads(Command command) {
+    return command.onlyReads() || (command.keys().size() > 1 && !writesWithoutCount(command));
+  }
+
   private static long heldBytes(Outcome.Found found) {
     long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
     return KeyRequests.heldBytes(found) + (found.record().elements().size() + listed) * AnswerSizes.ELEMENT_BYTES;
@@ -266,9 +271,7 @@ final class MergedCommands {
       var following = new ArrayList<Need.Look>();
       for (int i = 0; i < outcomes.length; i++) {
         var look = looks.get(i);
-        outcomes[i] = command.onlyReads()
-            ? ValueReplies.certain(outcomes[i], look.selected())
-            : outcomes[i];
+        outcomes[i] = needsCertainReads(command) ? ValueReplies.certain(outcomes[i], look.selected()) : outcomes[i];
         if (outcomes[i] instanceof Outcome.Found found) {
           run.onFound(look, found).ifPresent(following::add);
         } else if (look.isCount() && writesWithoutCount(command) && !isLate(look, outcomes[i])) {
