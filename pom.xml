@@ -36,7 +36,7 @@
     <revision>0.6.0</revision>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <format.goal>validate</format.goal>
     <lint.failure>-Werror</lint.failure>
     <error-prone.level>-XepDisableAllWarnings</error-prone.level>
@@ -64,31 +64,31 @@
     <!-- The one place for versions. -->
     <vertx.version>5.2.3</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <micrometer.version>1.17.3</micrometer.version>
-    <aws.version>2.59.7</aws.version>
-    <hash4j.version>0.31.0</hash4j.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <aws.version>2.61.10</aws.version>
+    <hash4j.version>0.32.0</hash4j.version>
     <uplot.version>1.6.30</uplot.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <picocli.version>4.7.7</picocli.version>
     <config.version>1.4.10</config.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <junit.version>5.14.5</junit.version>
+    <logback.version>1.6.10</logback.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
     <jedis.version>8.0.2</jedis.version>
-    <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <reactor.version>3.6.18</reactor.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
+    <reactor.version>3.9.1</reactor.version>
     <bucket4j.version>8.19.0</bucket4j.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <spring-session.version>4.2.0</spring-session.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
-    <error-prone.version>2.53.0</error-prone.version>
-    <async-profiler.version>4.2</async-profiler.version>
-    <japicmp.version>0.27.0</japicmp.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <async-profiler.version>4.6</async-profiler.version>
+    <japicmp.version>1.1.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
   </properties>
 
@@ -306,6 +306,7 @@
             <showWarnings>true</showWarnings>
             <!-- Options for Java need a javac process of its own. So does Error Prone, which reads javac's packages. -->
             <fork>true</fork>
+            <executable>${java.home}/bin/javac</executable>
             <compilerArgs>
               <arg>-Xlint:all,-classfile,-processing</arg>
               <arg>${lint.failure}</arg>
@@ -332,7 +333,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading ${tests.heap} ${tests.compiler}</argLine>
@@ -425,23 +426,8 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[21,)</version>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -449,6 +435,13 @@
             </goals>
             <configuration>
               <rules>
+                <requireJavaVersion>
+                  <version>[25,)</version>
+                  <message>Maven runs on Java ${java.version}; allowed: a JDK of version 25 or newer, named by JAVA_HOME</message>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>[3.10,)</version>
+                </requireMavenVersion>
                 <dependencyConvergence/>
                 <requireReleaseDeps>
                   <onlyWhenRelease>true</onlyWhenRelease>
@@ -463,7 +456,7 @@
         <!-- mvn install takes this pom, which has the version in the place of the property revision. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.7.3</version>
+        <version>1.10.2</version>
         <executions>
           <execution>
             <id>installed-pom</id>
@@ -493,9 +486,9 @@
           <skipCssFormatting>true</skipCssFormatting>
           <skipJsFormatting>true</skipJsFormatting>
           <skipJsonFormatting>true</skipJsonFormatting>
-          <compilerSource>21</compilerSource>
-          <compilerCompliance>21</compilerCompliance>
-          <compilerTargetPlatform>21</compilerTargetPlatform>
+          <compilerSource>25</compilerSource>
+          <compilerCompliance>25</compilerCompliance>
+          <compilerTargetPlatform>25</compilerTargetPlatform>
         </configuration>
         <executions>
           <execution>
@@ -538,7 +531,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <phase>verify</phase>

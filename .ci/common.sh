@@ -1,29 +1,12 @@
 # What .ci/run and .ci/long share. Both read this file first.
 # shellcheck shell=bash
-export CI=true
+export CI=true DEBIAN_FRONTEND=noninteractive
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 sudo=''
 if [[ $(id -u) != 0 ]]; then
   command -v sudo >/dev/null && sudo='sudo -n'
 fi
-
-has_jdk() {
-  local home version
-  for home in ${JAVA_HOME:+"$JAVA_HOME"} /usr/lib/jvm/*; do
-    version=$(sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$home/release" 2>/dev/null)
-    if [[ -x $home/bin/javac && ${version:-0} -ge 21 ]]; then
-      return 0
-    fi
-  done
-  return 1
-}
-
-# The newest JDK in the distribution's lists from 21 on; empty when it has none (Debian 12 ends at 17).
-packaged_jdk() {
-  apt-cache search --names-only '^openjdk-[0-9]+-jdk-headless$' | cut -d ' ' -f 1 | sort -t - -k 2 -n |
-    awk -F - '$2 >= 21 { last = $0 } END { print last }'
-}
 
 update_lists() {
   $sudo apt-get update -q || echo "$0: apt-get update failed; going on with the lists there are" >&2
@@ -41,6 +24,7 @@ install() {
 
 install_for_system_tests() {
   local missing=()
+  command -v npm >/dev/null || { echo "$0: no npm; install Node.js 26 or newer (https://nodejs.org)" >&2; return 1; }
   command -v redis-cli >/dev/null && command -v redis-benchmark >/dev/null || missing+=(redis-tools)
   command -v redis-server >/dev/null || missing+=(redis-server)
   command -v ip >/dev/null || missing+=(iproute2)
@@ -49,11 +33,9 @@ install_for_system_tests() {
   command -v gcc >/dev/null || missing+=(gcc libc6-dev)
   command -v git >/dev/null || missing+=(git)
   command -v tclsh >/dev/null || missing+=(tcl)
-  command -v node >/dev/null || missing+=(nodejs)
   command -v prometheus-redis-exporter >/dev/null || missing+=(prometheus-redis-exporter)
   command -v prometheus >/dev/null || missing+=(prometheus)
   command -v chromium >/dev/null || missing+=(chromium)
-  command -v npm >/dev/null || missing+=(npm)
   /usr/bin/python3 -c 'import redis' 2>/dev/null || missing+=(python3-redis)
   /usr/bin/python3 -c 'import django_redis' 2>/dev/null || missing+=(python3-django-redis)
   /usr/bin/python3 -c 'import rq' 2>/dev/null || missing+=(python3-rq)
@@ -78,8 +60,8 @@ install_for_system_tests() {
     done
   fi
   # Clients that the tests run against Torc, in the versions of the lock file, the tests of Redis, and newer servers.
-  npm ci --no-audit --no-fund --prefix compat-tests/src/test/programs && compat-tests/redis-suite/fetch &&
-    compat-tests/servers/fetch
+  npm ci --engine-strict --no-audit --no-fund --prefix compat-tests/src/test/programs &&
+    compat-tests/redis-suite/fetch && compat-tests/servers/fetch
 }
 
 # A test that CI skips proves nothing.
@@ -90,15 +72,9 @@ check_none_skipped() {
   fi
 }
 
-install_for_build() {
-  export DEBIAN_FRONTEND=noninteractive
-  if ! { command -v mvn >/dev/null && has_jdk; } && command -v apt-get >/dev/null; then
-    update_lists
-    command -v mvn >/dev/null || install maven
-    has_jdk || install "$(packaged_jdk)"
-  fi
-  command -v mvn >/dev/null || { echo "$0: no Maven; install it (Debian: apt install maven)" >&2; exit 1; }
-  has_jdk || { echo "$0: no JDK 21 or newer under /usr/lib/jvm or JAVA_HOME; install one (https://adoptium.net)" >&2; exit 1; }
+# The build checks the versions of Maven and Java.
+require_maven() {
+  command -v mvn >/dev/null || { echo "$0: no Maven; install 3.10 or newer (https://maven.apache.org)" >&2; exit 1; }
 }
 
 # The checks and the table at the end read the reports of this run only.

@@ -181,10 +181,9 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Version 2.9 needs Maven 3.9. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>license-maven-plugin</artifactId>
-        <version>2.7.1</version>
+        <version>2.11.1</version>
         <executions>
           <execution>
             <id>licences</id>

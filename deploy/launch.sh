@@ -4,7 +4,7 @@
 #   runtime  the directory of Torc's own Java; empty if it has none
 # shellcheck shell=bash disable=SC2154
 
-readonly least=21
+readonly least=25
 
 # The command as the user typed it. If the shell found it on the PATH, $0 has the whole path.
 called=$0
@@ -64,19 +64,19 @@ find_java() {
     fi
   done
   [[ -n $found ]] ||
-    fail "no Java $least or newer found. Install one (Debian 13: apt install openjdk-21-jdk-headless;" \
+    fail "no Java $least or newer found. Install one (Debian 13: apt install openjdk-25-jdk-headless;" \
     "elsewhere: https://adoptium.net), or set TORC_JAVA to its bin/java."
   echo "$found"
 }
 
 # Prints where the archive of classes is. An installed Torc comes with one for its own Java. Otherwise there is one for
-# each java and jar. From Java 25 on, it also says which code to compile first (.aot). Java refuses such an archive
-# beside an option -Xshare.
+# each java and jar. It also says which code to compile first (.aot). Java refuses such an archive beside an option
+# -Xshare.
 archive_path() {
   local release kind=jsa
   release=$(dirname "$(dirname "$(readlink -f "$java")")")/release
   local more="${TORC_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
-  if (($(major "$java") >= 25)) && [[ $'\n'$(<"$options") != *$'\n'-Xshare* && $more != *-Xshare* ]]; then
+  if [[ $'\n'$(<"$options") != *$'\n'-Xshare* && $more != *-Xshare* ]]; then
     kind=aot
   fi
   if [[ $java == "${runtime:-/nonexistent}/bin/java" ]]; then

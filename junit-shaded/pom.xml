@@ -8,7 +8,11 @@
   </parent>
   <artifactId>torc-junit-shaded</artifactId>
   <name>Torc: junit-shaded</name>
-  <description>Real nodes inside a JUnit 5 test, on the Vert.x and Netty of torc-client-shaded.</description>
+  <description>Real nodes inside a test of JUnit 5 or 6, on the Vert.x and Netty of torc-client-shaded.</description>
+  <properties>
+    <!-- The same as in torc-junit. -->
+    <junit.version>5.14.5</junit.version>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>dev.torc</groupId>

@@ -8,7 +8,12 @@
   </parent>
   <artifactId>torc-junit</artifactId>
   <name>Torc: junit</name>
-  <description>Real nodes of Torc inside a JUnit 5 test.</description>
+  <description>Real nodes of Torc inside a test of JUnit 5 or 6.</description>
+
+  <properties>
+    <!-- A test that uses this library gets its version of JUnit. The extension must work with 5, and also works with 6. -->
+    <junit.version>5.14.5</junit.version>
+  </properties>
 
   <dependencies>
     <dependency>

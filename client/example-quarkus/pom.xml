@@ -6,8 +6,9 @@
   <version>1.0</version>
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <maven.compiler.release>21</maven.compiler.release>
-    <quarkus.version>3.33.2</quarkus.version>
+    <maven.compiler.release>25</maven.compiler.release>
+    <!-- Quarkus 3 runs on Vert.x 4, so it needs the shaded jars. -->
+    <quarkus.version>3.40.2.1</quarkus.version>
     <torc.version>0.6.0</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
@@ -41,7 +42,7 @@
     </dependency>
     <dependency>
       <groupId>io.quarkus</groupId>
-      <artifactId>quarkus-junit5</artifactId>
+      <artifactId>quarkus-junit</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -57,7 +58,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

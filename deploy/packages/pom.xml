@@ -43,14 +43,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- The plugin that runs jlink finds it in a toolchain only. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <configuration>
-          <useJdk>Never</useJdk>
-        </configuration>
-      </plugin>
-      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -118,7 +110,7 @@
                   <fileset dir="src/deb/control"/>
                   <filterset begintoken="{" endtoken="}">
                     <filter token="architecture" value="arm64"/>
-                    <filter token="java" value=", java21-runtime-headless"/>
+                    <filter token="java" value=", java25-runtime-headless"/>
                   </filterset>
                 </copy>
               </target>
@@ -172,7 +164,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
+        <version>3.8.1</version>
         <executions>
           <execution>
             <id>runtime</id>
@@ -181,7 +173,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>jlink</executable>
+              <executable>${java.home}/bin/jlink</executable>
               <arguments>
                 <argument>--add-modules</argument>
                 <argument>${runtime.modules}</argument>
@@ -452,7 +444,7 @@
           <plugin>
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
-            <version>3.5.2</version>
+            <version>3.5.4</version>
             <executions>
               <execution>
                 <id>image</id>

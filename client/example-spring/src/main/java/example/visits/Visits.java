@@ -1,6 +1,5 @@
 package example.visits;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.torc.client.Codec;
 import dev.torc.client.Torc;
 import dev.torc.client.TorcValues;
@@ -12,6 +11,7 @@ import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Counts visits. WebFlux runs on the Netty of Spring Boot, beside that of the client. */
 @SpringBootApplication
@@ -21,8 +21,9 @@ public class Visits {
 
   private final TorcValues<Count> counts;
 
-  Visits(Torc torc, ObjectMapper mapper) {
-    counts = torc.keys(Codec.json(Count.class, mapper)).startingWith(new Count(0, Instant.EPOCH));
+  Visits(Torc torc, JsonMapper mapper) {
+    Codec<Count> json = Codec.of(mapper::writeValueAsBytes, bytes -> mapper.readValue(bytes, Count.class));
+    counts = torc.keys(json).startingWith(new Count(0, Instant.EPOCH));
   }
 
   public static void main(String[] arguments) {

@@ -78,9 +78,10 @@ class ClientCacheTest {
 
   /**
    * Lettuce fills its cache after the reply, on the caller's thread. So the test applies the invalidations on that
-   * thread, too.
+   * thread, too. Lettuce has deprecated this cache, but programs still use it.
    */
   @Test
+  @SuppressWarnings("deprecation")
   void theInvalidationsReachLettuce() {
     try (var lettuce = RedisClient.create("redis://127.0.0.1:" + cluster.port(0));
         var connection = lettuce.connect()) {

@@ -44,8 +44,8 @@ class QueuesTest {
   private static final int RQ_JOBS = Integer.getInteger("queues.rq", TestSize.of(500, 1_000));
 
   private enum Package {
-    BULL("no Bull; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
-    BULLMQ("no BullMQ; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
+    BULL("no Bull; install it (with Node.js 26: npm ci --prefix compat-tests/src/test/programs)"),
+    BULLMQ("no BullMQ; install it (with Node.js 26: npm ci --prefix compat-tests/src/test/programs)"),
     RQ("no RQ; install it (Debian: apt install python3-rq)"),
     SPRING("no Spring"),
     CELERY("no Celery; install it (Debian: apt install python3-celery python3-redis)"),

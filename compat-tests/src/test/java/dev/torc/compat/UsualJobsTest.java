@@ -40,7 +40,7 @@ class UsualJobsTest {
 
   private enum Package {
     /** redlock, rate-limiter-flexible, express-rate-limit, and socket.io with its adapter for Redis. */
-    NODE("no ioredis; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
+    NODE("no ioredis; install it (with Node.js 26: npm ci --prefix compat-tests/src/test/programs)"),
     DJANGO("no django-redis; install it (Debian: apt install python3-django-redis)"),
     LARAVEL("no cache of Laravel; install it (Debian: apt install php-cli php-redis php-illuminate-cache "
         + "php-illuminate-redis)"),

@@ -100,7 +100,7 @@ class PublicApiTest {
       }
     };
     var errors = new StringWriter();
-    var arguments = List.of("-proc:none", "--release", "21", "-d", classes.toString());
+    var arguments = List.of("-proc:none", "--release", "25", "-d", classes.toString());
     boolean hasCompiled = ToolProvider.getSystemJavaCompiler()
         .getTask(errors, null, null, arguments, null, List.of(file)).call();
     assertThat(hasCompiled).as("%s", errors).isTrue();

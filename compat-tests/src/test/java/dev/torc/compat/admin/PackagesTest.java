@@ -182,7 +182,7 @@ class PackagesTest {
     var directory = Cluster.fresh("arm64");
     var archive = Packages.built("_arm64.deb").toString();
     assertThat(Program.run("dpkg-deb", "--field", archive, "Architecture", "Depends").out()).contains(": arm64\n",
-        "java21-runtime-headless");
+        "java25-runtime-headless");
     assertThat(Program.run("dpkg-deb", "--extract", archive, directory.toString()).exit()).isZero();
     assertIsForArm(directory.resolve("usr/lib/torc"));
     assertIsForArm(unpack(Packages.built("linux-arm64.tar.gz"), directory));

@@ -41,7 +41,7 @@ class DeadNodeTest {
   static void killOneNode() {
     for (var client : ClusterWork.values()) {
       Requirement.check(client.isInstalled(),
-          "no " + client + "; install it (Debian: apt install nodejs npm python3-redis;"
+          "no " + client + "; install it (Debian: apt install python3-redis; with Node.js 26:"
               + " npm ci --prefix compat-tests/src/test/programs)");
     }
     cluster = Cluster.start("dead-node", 3, "engine.fsync=everysec", "request.timeout=10s");

@@ -18,7 +18,7 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
 
   @Override
   public void beforeAll(ExtensionContext context) {
-    context.getRoot().getStore(SPACE).getOrComputeIfAbsent("cluster", key -> {
+    context.getRoot().getStore(SPACE).computeIfAbsent("cluster", key -> {
       cluster = Cluster.start("shared", 3, PATIENCE);
       return (AutoCloseable) cluster::close;
     });
