@@ -234,6 +234,9 @@ class PortAccessTest {
       assertThat(client.askAll("CLIENT SETINFO LIB-NAME ioredis", "INFO").getLast()).contains("loading:0")
           .doesNotContain("role:");
       assertThat(client.ask("INFO")).contains("role:master");
+      assertThat(client.askAll("CLIENT SETINFO LIB-NAME ioredis", "CLIENT MAINT_NOTIFICATIONS ON", "INFO").getLast())
+          .contains("loading:0").doesNotContain("role:");
+      assertThat(client.askAll("CLIENT MAINT_NOTIFICATIONS ON", "INFO").getLast()).contains("role:master");
     }
   }
 }

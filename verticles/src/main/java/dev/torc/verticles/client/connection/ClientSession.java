@@ -43,7 +43,7 @@ public final class ClientSession {
   /** Follows from the port by which the client connected. It is set before the first command. */
   KeyspaceScope scope = KeyspaceScope.CLUSTER;
   String lastCommand = NO_COMMAND;
-  String commandBeforeLast = NO_COMMAND;
+  private String knownCommandBeforeLast = NO_COMMAND;
   private boolean wantsOnlySnapshot;
   /** As CLIENT LIST shows the client's channels, patterns and shard channels. */
   private String listens = NOWHERE;
@@ -95,10 +95,19 @@ public final class ClientSession {
 
   public boolean isNodeRedis() { return libraryName.text().startsWith("node-redis"); }
 
-  /** Whether an INFO is the one by which ioredis checks a new connection. It follows the name of the library. */
-  public boolean isReadyCheck() {
-    return isIoredis() && commandBeforeLast.equals("client|setinfo");
+  /** @param command {@link #NO_COMMAND} if it is unknown */
+  void began(String command) {
+    if (!lastCommand.equals(NO_COMMAND)) {
+      knownCommandBeforeLast = lastCommand;
+    }
+    lastCommand = command;
   }
+
+  /**
+   * Whether an INFO is the one by which ioredis checks a new connection. It follows the name of the library. Between
+   * the two, ioredis 6 tries commands that Torc does not have.
+   */
+  public boolean isReadyCheck() { return isIoredis() && knownCommandBeforeLast.equals("client|setinfo"); }
 
   public void libraryName(Bytes newLibraryName) {
     libraryName = newLibraryName;

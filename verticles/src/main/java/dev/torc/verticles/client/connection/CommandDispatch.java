@@ -225,8 +225,7 @@ final class CommandDispatch {
     var words = once == null ? sent : once.words();
     spec = once == null ? spec : CommandTable.find(words);
     var calls = loop.meters().of(spec);
-    session.commandBeforeLast = session.lastCommand;
-    session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
+    session.began(spec == null ? ClientSession.NO_COMMAND : calls.name());
     var refusal = checks.refusal(words, spec);
     var parsed = refusal == null ? checks.parse(words, spec) : refusal;
     var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
