@@ -16,6 +16,8 @@ import dev.torc.engine.files.DisksFile;
 import dev.torc.engine.files.NodeIdentity;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
@@ -43,6 +46,8 @@ final class DiskFaults {
   private static final Key NEVER_WRITTEN = Stock.key("never", 0);
 
   private static final int PLACES_IN_A_LOG = 6;
+  private static final int BLOCK_BYTES = 32 << 10;
+  private static final int HEAD_BYTES = 7;
 
   /** What follows a fault. */
   private enum Promise {
@@ -316,21 +321,41 @@ final class DiskFaults {
     for (var original : Disk.below(Replicas.data(from, 0)).stream().filter(Files::isRegularFile).filter(chosen)
         .toList()) {
       var file = disk.watched().resolve(from.relativize(original));
+      var bytes = Files.readAllBytes(original);
+      var ofKind = cases.computeIfAbsent(kind(file), first -> new ArrayList<>());
+      var where = " of " + data().relativize(file) + " " + state;
       int places = kind(file).matches(".log|MANIFEST") ? PLACES_IN_A_LOG : 1;
       for (int i = 0; i < places * Harm.values().length; i++) {
         var harm = Harm.values()[i % Harm.values().length];
-        var name = harm + " " + i + " of " + data().relativize(file) + " " + state;
-        cases.computeIfAbsent(kind(file), first -> new ArrayList<>()).add(new Case(name, () -> {
-          disk.restore(from);
-          var bytes = Files.readAllBytes(file);
-          var random = new SplittableRandom(seed + name.hashCode());
-          harm.apply(file, random.nextInt(Math.max(1, bytes.length)), random);
-          // A clean stop leaves nothing in the log.
-          boolean isEmptyLog = from.equals(stopped) && kind(file).equals(".log") && harm != Harm.READ_ERROR;
-          restartHarmed(isEmptyLog ? "an empty log" : kind(file), bytes, random.nextBoolean() ? BOOT : NEXT_BOOT);
-        }));
+        ofKind.add(harmed(harm + " " + i + where, from, file, harm, it -> it.nextInt(Math.max(1, bytes.length))));
+      }
+      if (kind(file).equals("MANIFEST")) {
+        // RocksDB sees no damage in such a manifest. Only a few of these places lose a table file.
+        for (int at : fragmentStarts(bytes)) {
+          ofKind.add(harmed("CUT at byte " + at + where, from, file, Harm.CUT, _ -> at));
+        }
       }
     }
+  }
+
+  private Case harmed(String name, Path from, Path file, Harm harm, ToIntFunction<SplittableRandom> place) {
+    return new Case(name, () -> {
+      disk.restore(from);
+      var bytes = Files.readAllBytes(file);
+      var random = new SplittableRandom(seed + name.hashCode());
+      harm.apply(file, place.applyAsInt(random), random);
+      // A clean stop leaves nothing in the log.
+      boolean isEmptyLog = from.equals(stopped) && kind(file).equals(".log") && harm != Harm.READ_ERROR;
+      restartHarmed(isEmptyLog ? "an empty log" : kind(file), bytes, random.nextBoolean() ? BOOT : NEXT_BOOT);
+    });
+  }
+
+  /** Of a manifest with one block. {@link dev.torc.engine.files.LogFile} describes the format. */
+  private static List<Integer> fragmentStarts(byte[] manifest) {
+    assertThat(manifest).hasSizeLessThan(BLOCK_BYTES);
+    var buffer = ByteBuffer.wrap(manifest).order(ByteOrder.LITTLE_ENDIAN);
+    return IntStream.iterate(0, at -> at < manifest.length, at -> at + HEAD_BYTES + buffer.getShort(at + Integer.BYTES))
+        .boxed().toList();
   }
 
   /** Only a file that holds data, or says where data is, may cost a single replica any key. */
