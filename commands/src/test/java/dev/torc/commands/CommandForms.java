@@ -69,6 +69,8 @@ public final class CommandForms {
       GEOSEARCH <Z> FROMMEMBER+<M>|FROMLONLAT+<O>+<A> BYRADIUS+<D>+km|BYBOX+<D>+<D>+km |WITHCOORD |WITHDIST |ASC
       GEOSEARCHSTORE z0 <Z> FROMLONLAT <O> <A> BYBOX <D> <D> mi |COUNT+2
       """;
+  public static final String ALL = COLLECTIONS + STREAMS + SKETCHES_AND_PLACES;
+
   /** A time that no run of the test reaches. */
   private static final long FUTURE_MILLIS = 10_000_000_000_000L;
 

@@ -22,7 +22,8 @@ public record Sorts(CommandRun run) {
     var key = run.key(sort.key());
     var root = run.read(key);
     var type = root.map(Root::type).orElse(ValueType.LIST);
-    CommandError.unless(!type.isString() && type != ValueType.HASH, Errors.WRONG_TYPE);
+    CommandError.unless(type == ValueType.LIST || type == ValueType.SET || type == ValueType.SORTED_SET,
+        Errors.WRONG_TYPE);
     var collection = run.collection(key, root, type);
     var sorting = sort.sorting(type, run.input().isInScript());
     var sorter = new Sorter(sorting);

@@ -12,13 +12,16 @@ import dev.torc.compat.resp.RawReply;
 import dev.torc.compat.resp.RespSocket;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -54,6 +57,10 @@ class InterpreterComparisonTest {
   private static final Set<String> VARYING = Set.of("radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
       "idle", "inactive", "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added",
       "iids-duplicates", "nacked-count");
+
+  /** A write that creates the key K, for each way in which a value is stored. */
+  private static final List<String> CREATIONS = List.of("SET K 1", "SETBIT K 400001 1", "HSET K a 1", "SADD K 1",
+      "ZADD K 0 a", "RPUSH K 1", "XADD K 1-1 a 1");
 
   private final MemoryKeyspace keyspace = new MemoryKeyspace();
   private final Random random = new Random(0);
@@ -116,8 +123,7 @@ class InterpreterComparisonTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void randomCommandsOnStreamsHaveTheRepliesAndEventsOfRedis(int protocol) {
-    ours(List.of("SET", "s0", "other"), RespVersion.RESP2);
-    theirs(List.of("SET", "s0", "other"), RespVersion.RESP2);
+    inBoth(List.of("SET", "s0", "other"));
     assertThat(compare(protocol, CommandForms.STREAMS)).hasSizeGreaterThan(15);
   }
 
@@ -125,6 +131,66 @@ class InterpreterComparisonTest {
   @ValueSource(ints = {2, 3})
   void randomCommandsOnHyperLogLogsAndPlacesHaveTheRepliesAndEventsOfRedis(int protocol) {
     assertThat(compare(protocol, CommandForms.SKETCHES_AND_PLACES)).hasSizeGreaterThan(12);
+  }
+
+  @Test
+  void randomCommandsOfAllKindsOnCommonKeysHaveTheRepliesAndEventsOfRedis() {
+    assertThat(compare(2, CommandForms.ALL)).hasSizeGreaterThan(140);
+  }
+
+  /** Random programs seldom give a key of a rare type to a rare command. */
+  @Test
+  void eachKeyOfEachCommandMeetsEachTypeAsInRedis() {
+    var commands = new CommandForms(6, CommandForms.ALL);
+    var shapes = new HashSet<String>();
+    var differences = new LinkedHashMap<String, String>();
+    for (int i = 0; i < COMMANDS; i++) {
+      var words = commands.next();
+      if (shapes.add(words.getFirst() + " " + words.size())) {
+        differencesOverTypes(words).forEach(it -> differences.putIfAbsent(words.getFirst(), it));
+      }
+    }
+    assertThat(differences.values()).as("the first difference of each command").isEmpty();
+    assertThat(shapes).hasSizeGreaterThan(250);
+  }
+
+  /** Each key gets each type in turn. Meanwhile its other keys are absent, or share any type. */
+  private List<String> differencesOverTypes(List<String> words) {
+    var keys = parse(words).keys().stream().map(Bytes::text).distinct().toList();
+    var others = Stream.concat(Stream.of("DEL K"), keys.size() > 1 ? CREATIONS.stream() : Stream.empty()).toList();
+    var differences = new ArrayList<String>();
+    for (var key : keys) {
+      for (var creation : CREATIONS) {
+        for (var ofOthers : others) {
+          var setup = keys.stream().map(it -> (it.equals(key) ? creation : ofOthers).replace(" K", " " + it)).toList();
+          inBoth(List.of("FLUSHALL"));
+          setup.forEach(line -> inBoth(List.of(line.split(" ", -1))));
+          difference(words, RespVersion.RESP2).ifPresent(it -> differences.add("after " + setup + ": " + it));
+        }
+      }
+    }
+    return differences;
+  }
+
+  @Test
+  void aMemberWhoseScoreIsNoGeohashHasThePositionOfRedis() {
+    for (var score : List.of("-inf", "-1", "1e18", "1e19", "inf")) {
+      inBoth(List.of("ZADD", "z", score, "a"));
+      assertThat(difference(List.of("GEOPOS", "z", "a"), RespVersion.RESP2)).as(score).isEmpty();
+    }
+  }
+
+  private void inBoth(List<String> words) {
+    ours(words, RespVersion.RESP2);
+    theirs(words, RespVersion.RESP2);
+  }
+
+  private Optional<String> difference(List<String> words, RespVersion version) {
+    var ours = ours(words, version);
+    var theirs = theirs(words, version);
+    return ours.equals(theirs)
+        ? Optional.empty()
+        : Optional.of("%s => %.2000s, in Redis %.2000s%n".formatted(words, ours, theirs));
   }
 
   /** Returns the names of the commands. */
@@ -136,12 +202,10 @@ class InterpreterComparisonTest {
     var compared = new TreeSet<String>();
     for (int i = 0; i < COMMANDS; i++) {
       var words = commands.next();
-      var ours = ours(words, version);
-      var theirs = theirs(words, version);
-      if (!ours.equals(theirs)) {
-        differences.putIfAbsent(words.getFirst(), i + ": " + words + " => " + ours + ", in Redis " + theirs + "\n");
-        ours(List.of("FLUSHALL"), version);
-        theirs(List.of("FLUSHALL"), version);
+      var difference = difference(words, version);
+      if (difference.isPresent()) {
+        differences.putIfAbsent(words.getFirst(), i + ": " + difference.get());
+        inBoth(List.of("FLUSHALL"));
       }
       compared.add(words.getFirst());
     }
@@ -223,10 +287,12 @@ class InterpreterComparisonTest {
   }
 
   private CommandInterpreter.Executed execute(List<String> words) {
-    var command = PARSER
-        .parse(words.stream().map(word -> Bytes.of(word.getBytes(StandardCharsets.ISO_8859_1))).toList());
-    return INTERPRETER.execute(BlockingCommand.inTransaction(command), keyspace,
+    return INTERPRETER.execute(BlockingCommand.inTransaction(parse(words)), keyspace,
         new CommandInput(0, System.currentTimeMillis(), random, false));
+  }
+
+  private static Command parse(List<String> words) {
+    return PARSER.parse(words.stream().map(word -> Bytes.of(word.getBytes(StandardCharsets.ISO_8859_1))).toList());
   }
 
   private Result ours(List<String> words, RespVersion version) {

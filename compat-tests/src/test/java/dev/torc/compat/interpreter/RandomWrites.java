@@ -32,8 +32,7 @@ public final class RandomWrites {
   private int count;
 
   public RandomWrites(long seed) {
-    commands = new CommandForms(seed,
-        CommandForms.COLLECTIONS + CommandForms.STREAMS + CommandForms.SKETCHES_AND_PLACES + FURTHER);
+    commands = new CommandForms(seed, CommandForms.ALL + FURTHER);
     random = new Random(seed);
   }
 

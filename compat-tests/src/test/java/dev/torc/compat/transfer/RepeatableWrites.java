@@ -22,8 +22,7 @@ final class RepeatableWrites {
   private final CommandForms commands;
 
   RepeatableWrites(long seed) {
-    commands = new CommandForms(seed,
-        CommandForms.COLLECTIONS + CommandForms.STREAMS + CommandForms.SKETCHES_AND_PLACES);
+    commands = new CommandForms(seed, CommandForms.ALL);
   }
 
   /** The keys have no prefix yet. The command may fail. */

@@ -16,8 +16,16 @@ public record GeoPoint(double longitude, double latitude) {
 
   /** The centre of the cell with this score. */
   public static GeoPoint ofScore(double score) {
-    long hash = (long) score;
+    long hash = unsigned(score);
     return new GeoPoint(centre(everyOtherBit(hash >>> 1), MOST_LONGITUDE), centre(everyOtherBit(hash), MOST_LATITUDE));
+  }
+
+  /** ZADD can give a member any score. Redis casts it to {@code uint64_t}; this is the result on x64. */
+  private static long unsigned(double score) {
+    if (score >= 0x1p64) {
+      return 0;
+    }
+    return score < 0x1p63 ? (long) score : (long) (score - 0x1p64);
   }
 
   public boolean isOnMap() { return Math.abs(longitude) <= MOST_LONGITUDE && Math.abs(latitude) <= MOST_LATITUDE; }

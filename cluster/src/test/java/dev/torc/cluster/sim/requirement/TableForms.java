@@ -64,7 +64,7 @@ final class TableForms {
 
   private static Map<Character, String> byKind() {
     var forms = new TreeMap<>(Map.of('v', WITH_CONTEXTS));
-    (CommandForms.COLLECTIONS + CommandForms.STREAMS + CommandForms.SKETCHES_AND_PLACES + FURTHER).lines()
+    (CommandForms.ALL + FURTHER).lines()
         .flatMap(line -> Stream.of(line.split("; "))).map(TableForms::adapted)
         .forEach(form -> FIRST_KEY.matcher(form + " ").results().findFirst()
             .ifPresent(key -> forms.merge(kindOf(key.group()), form + "\n", String::concat)));
