@@ -135,6 +135,9 @@ final class Execution extends CompositeCoordination {
   /** When it has arrived, or has failed last, in steady time. */
   private long triedSinceMillis;
 
+  /** When it has arrived, or has met its last conflict, in steady time. */
+  private long overtakenMillis;
+
   /** Null unless the replicas keep keys for it. */
   KeyClaim claim;
   private long arrivedMillis;
@@ -202,6 +205,7 @@ final class Execution extends CompositeCoordination {
     ranBeforeMillis = executor.ranMillis(context);
     triedSinceMillis = context.now().steadyMillis();
     arrivedMillis = triedSinceMillis;
+    overtakenMillis = triedSinceMillis;
     readyMillis = context.now().wallMillis();
     queuedMillis = triedSinceMillis;
     executor.onArrived(this, context);
@@ -224,20 +228,26 @@ final class Execution extends CompositeCoordination {
   }
 
   /**
-   * Other batches were in the way at these keys. If that happens again, or after a slow attempt, the replicas keep the
+   * Other batches were in the way at these keys. If that happens again, or after a slow attempt, the replicas keep its
    * keys for the time of two more attempts.
    */
   void onOvertaken(List<Key> lost, EventContext context) {
     long tookMillis = context.now().steadyMillis() - triedSinceMillis;
     triedSinceMillis += tookMillis;
+    overtakenMillis = lost.isEmpty() ? overtakenMillis : triedSinceMillis;
     contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
     if (!isAside && !lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
         && Routes.mayClaim(request.anchor(), context)) {
       // If this executor dies, the requests of others must outlast its claim.
       long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
-      claim(KeyClaim.ofShort(request, executor.name(), contested,
+      claim(KeyClaim.ofShort(request, executor.name(), keysToClaim(MOST_CLAIMED),
           Math.min(mostMillis, 2 * (tookMillis + LONGEST_PAUSE_MILLIS))), context);
     }
+  }
+
+  /** The next attempt may be overtaken at any of its keys. Those where that has happened come first. */
+  List<Key> keysToClaim(int maxKeys) {
+    return Stream.of(contested, request.keys(), keys).flatMap(List::stream).distinct().limit(maxKeys).toList();
   }
 
   /** At the replicas, it replaces the earlier claim of this request. */
@@ -386,12 +396,14 @@ final class Execution extends CompositeCoordination {
 
   /**
    * Whether half of its time has passed in waits that another executor may not have. The last timeout is for that one.
+   * It would meet the same conflicts, and this executor as a further rival. So only the time since the last one counts.
    */
   private boolean isOverdue(EventContext context) {
     long timeoutMillis = context.config().timeoutMillis();
     long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis),
         request.leftMillis() - timeoutMillis - Slowness.extraMillis(request.key(), context));
-    long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
+    long waitedMillis = Math.min(ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis),
+        context.now().steadyMillis() - overtakenMillis);
     return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
         && !hasMetLongWork;
   }

@@ -13,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The requests of an executor that have worked too much for its own thread. Each runs again <em>aside</em>, in a round
@@ -130,8 +129,7 @@ final class LongRequests {
         MAX_HELD_KEYS);
     aside.keys = aside.setbacksWithKeys() < 0
         ? Collections.emptySet()
-        : new LinkedHashSet<>(Stream.of(execution.contested, execution.request.keys(), execution.keys)
-            .flatMap(List::stream).distinct().limit(maxKeys).toList());
+        : new LinkedHashSet<>(execution.keysToClaim(maxKeys));
     if (!queue.contains(aside)) {
       queue.add(aside);
       queue.sort(Comparator.comparingLong(it -> it.execution.request.sinceMillis()));
