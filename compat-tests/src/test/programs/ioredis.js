@@ -1,10 +1,10 @@
-// Uses a cluster as an application does: node ioredis.js NODES PREFIX COUNT.
+// Uses a cluster as an application does: node ioredis.js PACKAGE NODES PREFIX COUNT.
 // Each node is HOST:PORT. The last line is a summary in JSON.
 // REDIS_USER and REDIS_PASSWORD are the user, if there is one. REDIS_CA is the file with the authority for TLS.
 'use strict';
 const fs = require('node:fs');
-const [, , nodes, prefix, count] = process.argv;
-const Redis = require('ioredis');
+const [, , name, nodes, prefix, count] = process.argv;
+const Redis = require(name);
 
 async function main() {
   const { REDIS_USER: username, REDIS_PASSWORD: password } = process.env;

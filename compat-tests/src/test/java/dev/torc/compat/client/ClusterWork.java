@@ -19,8 +19,10 @@ public enum ClusterWork {
   LETTUCE(ClientKind.LETTUCE_CLUSTER_RESP3),
   VERTX(ClientKind.VERTX_CLUSTER),
   NODE_REDIS("node", "node-redis.js", "redis"),
+  NODE_REDIS_5("node", "node-redis.js", "redis-5"),
   NODE_REDIS_4("node", "node-redis.js", "redis-4"),
-  IOREDIS("node", "ioredis.js"),
+  IOREDIS("node", "ioredis.js", "ioredis"),
+  IOREDIS_5("node", "ioredis.js", "ioredis-5"),
   REDIS_PY("/usr/bin/python3", "redis_py.py");
 
   private static final Path PROGRAMS = Path.of("src", "test", "programs").toAbsolutePath();
@@ -118,7 +120,7 @@ public enum ClusterWork {
   public boolean isInstalled() {
     return switch (this) {
       case JEDIS, LETTUCE, VERTX -> true;
-      case NODE_REDIS, NODE_REDIS_4, IOREDIS ->
+      case NODE_REDIS, NODE_REDIS_5, NODE_REDIS_4, IOREDIS, IOREDIS_5 ->
         Program.isInstalled("node") && Files.isDirectory(PROGRAMS.resolve("node_modules"));
       case REDIS_PY -> Files.isExecutable(Path.of(program.getFirst()))
           && Program.run(program.getFirst(), "-c", "import redis").exit() == 0;

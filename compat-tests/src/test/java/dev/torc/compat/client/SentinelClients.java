@@ -33,7 +33,7 @@ public final class SentinelClients implements AutoCloseable {
 
   /** By the name of the client. */
   public Map<String, Callable<String>> open(List<Integer> ports) throws IOException {
-    for (var library : List.of("node-redis", "ioredis")) {
+    for (var library : List.of("redis", "redis-5", "ioredis", "ioredis-5")) {
       for (var role : List.of("master", "replica")) {
         program(library + " at a " + role, ports, "node", Packages.PROGRAMS.resolve("sentinel.js"), library, role);
       }
