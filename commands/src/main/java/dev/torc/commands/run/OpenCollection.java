@@ -63,6 +63,10 @@ public final class OpenCollection {
     this.exists = exists;
   }
 
+  public KeyName key() {
+    return key;
+  }
+
   public boolean exists() {
     return exists;
   }

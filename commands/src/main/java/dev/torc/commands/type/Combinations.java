@@ -1,14 +1,17 @@
 package dev.torc.commands.type;
 
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.OpenCollection;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.SetOperation;
 import dev.torc.protocol.resp.RespValue;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** The members of an intersection, a union or a difference. Only a union reads all its sets. */
 final class Combinations {
@@ -17,12 +20,11 @@ final class Combinations {
   /** The members have the scores of the first set that was read. */
   static List<KeyElement> of(SetOperation operation, List<OpenCollection> sets) {
     return switch (operation) {
-      case INTERSECTION -> smallest(sets).all().stream().filter(member -> isInAll(member, sets)).toList();
-      case DIFFERENCE -> sets.getFirst().all().stream()
-          .filter(member -> sets.stream().skip(1).noneMatch(set -> set.has(member.name()))).toList();
+      case INTERSECTION -> smallest(sets).all().stream().filter(inAll(sets)).toList();
+      case DIFFERENCE -> sets.getFirst().all().stream().filter(inNone(sets.subList(1, sets.size()))).toList();
       case UNION -> {
         var members = new LinkedHashMap<Bytes, KeyElement>();
-        sets.forEach(set -> set.all().forEach(member -> members.putIfAbsent(member.name(), member)));
+        distinct(sets).forEach(set -> set.all().forEach(member -> members.putIfAbsent(member.name(), member)));
         yield List.copyOf(members.values());
       }
     };
@@ -31,13 +33,14 @@ final class Combinations {
   /** @param limit 0 for none */
   static RespValue countCommon(List<OpenCollection> sets, long limit) {
     var smallest = smallest(sets);
+    var isCommon = inAll(sets);
     long wanted = limit == 0 ? Integer.MAX_VALUE : limit;
     long count = 0;
     long cursor = 0;
     long read = 0;
     do {
       var page = smallest.pass(cursor, Math.max(wanted, read));
-      count += page.items().stream().filter(member -> isInAll(member, sets)).count();
+      count += page.items().stream().filter(isCommon).count();
       read += page.items().size();
       cursor = page.next();
     } while (cursor != 0 && count < wanted);
@@ -48,7 +51,20 @@ final class Combinations {
     return Collections.min(sets, Comparator.comparingInt(OpenCollection::count));
   }
 
-  private static boolean isInAll(KeyElement member, List<OpenCollection> sets) {
-    return sets.stream().allMatch(set -> set.has(member.name()));
+  private static Predicate<KeyElement> inAll(List<OpenCollection> sets) {
+    var distinct = distinct(sets);
+    return member -> distinct.stream().allMatch(set -> set.has(member.name()));
+  }
+
+  private static Predicate<KeyElement> inNone(List<OpenCollection> sets) {
+    var distinct = distinct(sets);
+    return member -> distinct.stream().noneMatch(set -> set.has(member.name()));
+  }
+
+  /** A command may name one key thousands of times. */
+  private static Collection<OpenCollection> distinct(List<OpenCollection> sets) {
+    var byKey = new LinkedHashMap<KeyName, OpenCollection>();
+    sets.forEach(set -> byKey.putIfAbsent(set.key(), set));
+    return byKey.values();
   }
 }

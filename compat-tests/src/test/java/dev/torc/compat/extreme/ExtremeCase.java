@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 record ExtremeCase(List<String> words, Form form, int times, int clients) {
   private static final int MOST_BYTES = 16_000_000;
   private static final int MOST_SCRIPT_ARGUMENTS = 7_000;
+  private static final int REPEATED_KEYS = 30_000;
   /** A long pipeline of costly commands may take minutes. Its client leaves before. */
   private static final int PIPELINE_MILLIS = 700;
   private static final int ANSWER_MILLIS = 60_000;
@@ -68,11 +70,18 @@ record ExtremeCase(List<String> words, Form form, int times, int clients) {
       cases.add(new ExtremeCase(List.of("append", "longest", "0"), form, times, clients));
       cases.add(new ExtremeCase(List.of("hset", "fat-hash", "0", "0".repeat(1_000_000)), form, 12, clients));
     }
+    cases.add(withRepeatedKey("sintercard", "many-set"));
+    cases.add(withRepeatedKey("zintercard", "many-sorted-set"));
     for (var script : ExtremeWords.SCRIPTS) {
       var keys = IntStream.range(0, 200).mapToObj(key -> "large:" + key);
       cases.add(new ExtremeCase(Stream.concat(Stream.of("eval", script, "200"), keys).toList(), Form.ALONE, 1, 1));
     }
     return cases;
+  }
+
+  private static ExtremeCase withRepeatedKey(String command, String key) {
+    var words = Stream.concat(Stream.of(command, "" + REPEATED_KEYS), Collections.nCopies(REPEATED_KEYS, key).stream());
+    return new ExtremeCase(words.toList(), Form.UNREAD, 20, 1);
   }
 
   /**
