@@ -33,7 +33,7 @@
 
   <properties>
     <!-- The version of Torc. After a change, run deploy/copy-version. -->
-    <revision>0.6.0</revision>
+    <revision>0.7.0-SNAPSHOT</revision>
 
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>

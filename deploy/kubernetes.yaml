@@ -132,7 +132,7 @@ spec:
           matchLabels: {app: "torc"}
       containers:
       - name: torc
-        image: torc:0.6.0
+        image: torc:0.7.0-SNAPSHOT
         # The first pods found the cluster. Further ones join it.
         command:
         - bash

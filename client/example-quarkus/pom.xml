@@ -9,7 +9,7 @@
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Quarkus 3 runs on Vert.x 4, so it needs the shaded jars. -->
     <quarkus.version>3.40.2.1</quarkus.version>
-    <torc.version>0.6.0</torc.version>
+    <torc.version>0.7.0-SNAPSHOT</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>

@@ -12,7 +12,7 @@
   <version>1.0</version>
   <properties>
     <java.version>25</java.version>
-    <torc.version>0.6.0</torc.version>
+    <torc.version>0.7.0-SNAPSHOT</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
   </properties>

@@ -1,7 +1,7 @@
 # docs/start/install.md explains the chart. All objects have the name of the release.
 
 # Push the image of mvn -Ppackages verify to your registry, and name it here.
-image: torc:0.6.0
+image: torc:0.7.0-SNAPSHOT
 imagePullSecrets: []
 
 # A greater number adds nodes. Before you choose a smaller one, read docs/operate/topology.md.
