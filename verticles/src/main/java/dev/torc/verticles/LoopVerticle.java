@@ -265,7 +265,7 @@ final class LoopVerticle extends VerticleBase {
   }
 
   ReadProbe readProbe() {
-    return new ReadProbe(context, shell, node.config().cluster().readLevel());
+    return new ReadProbe(context, shell, node.config().cluster().levels().read());
   }
 
   /** Ends the connections of clients, and completes all open requests. From any thread. */

@@ -266,7 +266,7 @@ public final class TorcNode {
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
             config.cluster().replicas(),
-            config.cluster().readLevel().isLocal() && config.cluster().writeLevel().isLocal(),
+            config.cluster().levels().read().isLocal() && config.cluster().levels().write().isLocal(),
             config.cluster().expect() == 1 && !config.topology().join(), this::load,
             fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));

@@ -31,6 +31,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -47,7 +48,6 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
-import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -114,8 +114,7 @@ public final class Coordinator {
     this.self = self;
     this.config = config;
     this.clock = clock;
-    this.requirements = new Requirements(Level.SLOPPY, Level.SLOPPY, config.maxTimeoutMillis(),
-        () -> PolicyTable.EMPTY);
+    this.requirements = new Requirements(DefaultLevels.AUTO, config.maxTimeoutMillis(), () -> PolicyTable.EMPTY);
     this.open = new OpenOperations(random.nextLong(),
         new PeerEstimates(self, config.speculateAfterMillis(), config.timeoutMillis()));
     this.executor = new Executor(random);

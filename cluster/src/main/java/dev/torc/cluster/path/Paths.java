@@ -43,7 +43,7 @@ public record Paths(KeyRequests requests) {
       var level = terms.level();
       int replicas = requests.replicas(terms);
       boolean isMajority = !level.isLocal() && !Level.ANY.equals(level) && 2 * level.required(replicas) > replicas;
-      isStrong |= Level.STRONG.equals(level);
+      isStrong |= requirement.isAuto() || Level.STRONG.equals(level);
       includesMajority &= isMajority;
       mayLackMajority &= level.countsHints() || !isMajority;
       prefersMerging &= (!isMajority || requirement.mode() == Mode.MERGE)
@@ -67,7 +67,7 @@ public record Paths(KeyRequests requests) {
     var keys = command.keys();
 
     var demands = new Demands();
-    for (int i = 0; i < keys.size(); i++) {
+    for (int i = 0; i < keys.size() && !demands.isStrong; i++) {
       demands.add(requests.requirement(keys.get(i), by), command.onlyReads());
     }
     if (demands.isStrong) {

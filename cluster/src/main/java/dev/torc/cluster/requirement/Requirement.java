@@ -5,8 +5,13 @@ import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.option.Level;
 
-/** What holds for one key in one request. Both terms have the key's N. */
-public record Requirement(Terms read, Terms write, Conflict conflict, Mode mode) {
+/**
+ * What holds for one key in one request. Both terms have the key's N.
+ *
+ * @param isAuto whether nothing names a level, or lets commands merge. Redis's commands are then ordered, and only the
+ *   {@code KV.*} commands use the levels of the terms
+ */
+public record Requirement(Terms read, Terms write, Conflict conflict, Mode mode, boolean isAuto) {
   /** N; 0 is the ring's. */
   public int replicas() {
     return read.replicas();

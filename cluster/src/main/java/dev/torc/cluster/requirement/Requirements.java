@@ -24,8 +24,8 @@ import java.util.function.Supplier;
 
 /**
  * Resolves the {@link Requirement} of a key. The first of these that sets a level decides: the request, its connection,
- * the policy of the key's prefix, the configuration. The strong mode of a policy takes precedence over its levels. Any
- * thread may call it.
+ * the policy of the key's prefix, the configuration. The strong mode of a policy takes precedence over its levels. A
+ * level that none of them sets is {@code SLOPPY}. Any thread may call it.
  */
 public final class Requirements {
   private final Requirement configured;
@@ -36,8 +36,9 @@ public final class Requirements {
    * @param maxTimeoutMillis the greatest timeout; a longer one is reduced to it, because other timeouts rely on that
    *   limit
    */
-  public Requirements(Level read, Level write, long maxTimeoutMillis, Supplier<PolicyTable> policies) {
-    this.configured = new Requirement(new Terms(read, 0, 0), new Terms(write, 0, 0), Conflict.SIBLINGS, Mode.NORMAL);
+  public Requirements(DefaultLevels levels, long maxTimeoutMillis, Supplier<PolicyTable> policies) {
+    this.configured = new Requirement(new Terms(levels.namedRead().orElse(Level.SLOPPY), 0, 0),
+        new Terms(levels.namedWrite().orElse(Level.SLOPPY), 0, 0), Conflict.SIBLINGS, Mode.NORMAL, levels.isAuto());
     this.maxTimeoutMillis = maxTimeoutMillis;
     this.policies = policies;
   }
@@ -53,15 +54,19 @@ public final class Requirements {
   @SuppressWarnings("ReferenceEquality")
   public Requirement of(Bytes key, ChosenLevels chosen) {
     var policy = policies.get().resolve(key);
-    if (policy == Policy.NONE && chosen.read().isEmpty() && chosen.write().isEmpty()) {
+    boolean isChosen = chosen.read().isPresent() || chosen.write().isPresent();
+    if (policy == Policy.NONE && !isChosen) {
       return configured;
     }
     var mode = policy.mode().orElse(Mode.NORMAL);
     var read = mode == Mode.STRONG ? Level.STRONG : policy.read().orElse(configured.read().level());
     var write = mode == Mode.STRONG ? Level.STRONG : policy.write().orElse(configured.write().level());
     int replicas = policy.replicas().orElse(0);
+    var conflict = policy.conflict().orElse(Conflict.SIBLINGS);
+    boolean isAuto = configured.isAuto() && !isChosen && policy.read().isEmpty() && policy.write().isEmpty()
+        && mode == Mode.NORMAL && conflict != Conflict.COUNTER;
     return new Requirement(new Terms(chosen.read().orElse(read), replicas, 0),
-        new Terms(chosen.write().orElse(write), replicas, 0), policy.conflict().orElse(Conflict.SIBLINGS), mode);
+        new Terms(chosen.write().orElse(write), replicas, 0), conflict, mode, isAuto);
   }
 
   /** N; 0 is the ring's. */

@@ -12,6 +12,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
@@ -55,7 +56,7 @@ class ScanTranscriptTest extends Transcript {
     var single = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.of(1), Optional.empty());
     var policies = PolicyTable.EMPTY.with(KEY.bytes(), Optional.of(single));
     coordinator = coordinator(ringWhereSelfIs(0), 100, B, C, D, E);
-    coordinator.onPolicies(new Requirements(Level.SLOPPY, Level.SLOPPY, TIMEOUT, () -> policies));
+    coordinator.onPolicies(new Requirements(DefaultLevels.of(Level.SLOPPY, Level.SLOPPY), TIMEOUT, () -> policies));
     ask(new Request.Scan(0, List.of(new SlotRange(KEY.slot(), KEY.slot())), ScanPoint.START, 10,
         Optional.empty(), Level.QUORUM));
     coordinator.onRing(ringWhereSelfIs(-1), now);

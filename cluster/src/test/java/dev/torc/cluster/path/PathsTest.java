@@ -19,6 +19,7 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -52,6 +53,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three nodes hold each key. */
 class PathsTest implements Requests, KeyEvents, ReadSizes {
@@ -61,12 +63,16 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
 
   private final PolicyTable policies = PolicyTable.EMPTY
       .with(Bytes.of("merge:"), policy(Optional.empty(), Optional.of(KvCommand.Mode.MERGE)))
-      .with(Bytes.of("count:"), policy(Optional.of(KvCommand.Conflict.COUNTER), Optional.empty()));
+      .with(Bytes.of("count:"), policy(Optional.of(KvCommand.Conflict.COUNTER), Optional.empty()))
+      .with(Bytes.of("latest:"), policy(Optional.of(KvCommand.Conflict.LATEST), Optional.empty()))
+      .with(Bytes.of("one:"), Optional.of(new Policy(Optional.empty(), Optional.of(Level.ONE), Optional.empty(),
+          OptionalInt.empty(), Optional.empty())));
   private final SimKernel kernel = new SimKernel(1, false);
   private final Loop loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 1_700_000_000_000L),
       new SplittableRandom(1), Runnable::run);
   private final KeyRequests requests = new KeyRequests(loop, this, this,
-      new Requirements(Level.SLOPPY, Level.SLOPPY, 60_000, () -> policies), () -> RING, 3_600_000, this);
+      new Requirements(DefaultLevels.of(Level.SLOPPY, Level.SLOPPY), 60_000, () -> policies), () -> RING, 3_600_000,
+      this);
   private final Paths paths = new Paths(requests);
   private final ConnectionTerms by = ConnectionTerms.fresh(1);
   private final Dot dot = new Dot(7, Hlc.atMillis(loop.wallMillis()));
@@ -124,11 +130,48 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
     assertThat(choose("SMOVE merge:a b m", at(Level.QUORUM))).isEqualTo(CommandPath.Ordered.ONLY);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"GET k", "SET k v", "SET k v KEEPTTL", "MGET a b", "MSET a 1 b 2", "EXISTS a b", "DEL k",
+      "SADD k m", "HGETALL k", "GET latest:k", "MSET one:a 1 b 2", "SMOVE merge:a b m"})
+  void byDefaultACommandOfRedisIsOrderedAndHasNoWeakerPath(String line) {
+    assertThat(choose(pathsAt(DefaultLevels.AUTO), line, by)).isEqualTo(CommandPath.Ordered.ONLY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET %s", "SET %s v", "SADD %s m", "INCR %s", "DEL %s"})
+  void whatNamesOneLevelOrLetsCommandsMergeIsSloppyOtherwise(String form) {
+    var auto = pathsAt(DefaultLevels.AUTO);
+    for (var key : List.of("merge:k", "count:k", "one:k")) {
+      assertThat(choose(auto, form.formatted(key), by)).isEqualTo(choose(form.formatted(key), by));
+    }
+    var line = form.formatted("k");
+    var reader = by.withLevels(Optional.of(Level.QUORUM), Optional.empty());
+    assertThat(choose(auto, line, reader)).isEqualTo(choose(line, reader));
+    assertThat(choose(pathsAt(new DefaultLevels(Optional.of(Level.QUORUM), Optional.empty())), line, by))
+        .isEqualTo(choose(line, reader));
+  }
+
+  @Test
+  void byDefaultTheKvCommandsAreSloppy() {
+    var requirement = pathsAt(DefaultLevels.AUTO).requests().requirement(A, by);
+    assertThat(List.of(requirement.read().level(), requirement.write().level())).containsOnly(Level.SLOPPY);
+  }
+
+  private Paths pathsAt(DefaultLevels levels) {
+    return new Paths(
+        new KeyRequests(loop, this, this, new Requirements(levels, 60_000, () -> policies), () -> RING, 3_600_000,
+            this));
+  }
+
   private ConnectionTerms at(Level level) {
     return by.withLevels(Optional.of(level), Optional.of(level));
   }
 
   private CommandPath choose(String line, ConnectionTerms terms) {
+    return choose(paths, line, terms);
+  }
+
+  private static CommandPath choose(Paths paths, String line, ConnectionTerms terms) {
     return paths.choose(CommandTable.find(Bytes.of(line.substring(0, (line + " ").indexOf(' ')))),
         KeyOrderTest.parse(line),
         terms);

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RequirementsTest {
   private final PolicyTable policies = PolicyTable.EMPTY.with(Bytes.of("cache:"), replicas(1))
       .with(Bytes.of("cache:safe:"), replicas(5)).with(Bytes.of("a*"), replicas(2));
-  private final Requirements requirements = new Requirements(Level.SLOPPY, Level.SLOPPY, 1, () -> policies);
+  private final Requirements requirements = new Requirements(DefaultLevels.of(Level.SLOPPY, Level.SLOPPY), 1,
+      () -> policies);
 
   private static Optional<Policy> replicas(int count) {
     return Optional
@@ -51,7 +52,8 @@ class RequirementsTest {
       var element = key.element(Element.id(type, Bytes.of("field")));
       var table = policies.with(element.bytes().slice(0, key.bytes().size() + 1), replicas(1));
       assertThat(ReplicaCounts.of(table).of(element)).isEqualTo(5);
-      assertThat(new Requirements(Level.SLOPPY, Level.SLOPPY, 1, () -> table).replicas(element)).isEqualTo(5);
+      assertThat(new Requirements(DefaultLevels.of(Level.SLOPPY, Level.SLOPPY), 1, () -> table).replicas(element))
+          .isEqualTo(5);
     }
   }
 

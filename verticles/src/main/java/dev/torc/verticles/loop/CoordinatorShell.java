@@ -23,7 +23,6 @@ import dev.torc.verticles.time.NodeClock;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -68,11 +67,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     this.isAwaited = coordinator::isAwaited;
     coordinator.reportTimes(waiting::onSpent);
     coordinator.reportWaits(waiting::onWait);
-    coordinator.executor().window()
-        .setTimer((millis, task) -> turn.after(TimeUnit.MILLISECONDS.toNanos(millis), () -> {
-          task.run();
-          perform(List::of);
-        }));
     this.turn = turn;
     this.clock = turn.clock();
     this.requested = clock.now();

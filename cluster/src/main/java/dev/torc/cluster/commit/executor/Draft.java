@@ -60,8 +60,6 @@ final class Draft {
 
   /** What its executor counts for it, until the votes have ended. */
   long chargedBytes;
-  /** When its batch took a place in the {@link BatchWindow}. */
-  long openedMillis;
 
   /** For the replicas of all its keys; null until the votes begin. */
   private Batch whole;

@@ -152,7 +152,7 @@ public final class Executor {
     return anchor % inUse.getAsInt() == number;
   }
 
-  public BatchWindow window() {
+  BatchWindow window() {
     return window;
   }
 
@@ -257,10 +257,6 @@ public final class Executor {
         }
       }
     }
-  }
-
-  int waitingRequests() {
-    return waiting.size();
   }
 
   /** Whether {@link #beginRound} may find requests. */

@@ -75,7 +75,6 @@ final class OpenBatches {
       return;
     }
     if (!draft.isAside()) {
-      draft.openedMillis = context.now().steadyMillis();
       executor.hold(draft.keys);
       executor.window().onOpened(draft.replicas, context);
     }
@@ -103,11 +102,6 @@ final class OpenBatches {
 
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
-
-    if (!draft.isAside()) {
-      executor.window().onCommitted(draft.jobs.size() + executor.waitingRequests(),
-          context.now().steadyMillis() - draft.openedMillis);
-    }
     cache.onCommitted(draft.keys);
     learnFence(votes, false, context);
     executor.retries.onPassed(votes, context);

@@ -20,7 +20,8 @@ import java.util.Optional;
  * @param database the selected one
  * @param read the level of reads that name none; if empty, the key's policy or the configuration decides
  * @param write the same for writes
- * @param readOnly whether READONLY was sent; a read without its own level then asks one replica
+ * @param readOnly whether READONLY was sent to a node that announces replicas; a read without its own level then asks
+ *   one replica
  * @param session what the client has seen, while a session is open
  * @param writes what the client has written
  * @param version of the reply

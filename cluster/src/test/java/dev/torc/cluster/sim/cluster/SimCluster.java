@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
@@ -142,7 +143,8 @@ public final class SimCluster {
   }
 
   Requirements requirements() {
-    return new Requirements(Level.SLOPPY, Level.SLOPPY, mutant().config().maxTimeoutMillis(), this::policies);
+    return new Requirements(DefaultLevels.of(Level.SLOPPY, Level.SLOPPY), mutant().config().maxTimeoutMillis(),
+        this::policies);
   }
 
   /** No node has started yet. */

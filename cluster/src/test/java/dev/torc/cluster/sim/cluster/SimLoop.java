@@ -35,10 +35,6 @@ final class SimLoop implements Executor {
     var config = node.cluster().coordinatorConfig();
     this.admission = new Admission(new KernelLoop(kernel, node::moment, () -> 0, this), config.maxOpen() / 2,
         config.timeoutMillis(), coordinator::farthestMillis);
-    coordinator.executor().window().setTimer((millis, task) -> kernel.after(millis, () -> execute(() -> {
-      task.run();
-      afterEvent();
-    })));
     this.links = new SimLink[node.cluster().nodes().size()];
   }
 

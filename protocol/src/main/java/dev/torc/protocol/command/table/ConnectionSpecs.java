@@ -114,7 +114,7 @@ final class ConnectionSpecs {
     group.row("ASKING", 1, "fast @connection", KeyRange.NONE, "3.0.0", "O(1)",
         "Accepted; no node ever answers with a redirection.", words -> new Asking());
     group.row("READONLY", 1, "loading stale fast @connection", KeyRange.NONE, "3.0.0", "O(1)",
-        "Lets reads that name no level ask one replica.", words -> new ReadOnly());
+        "With `cluster.announce-replicas`, lets reads that name no level ask one replica.", words -> new ReadOnly());
     group.row("READWRITE", 1, "loading stale fast @connection", KeyRange.NONE, "3.0.0", "O(1)",
         "Ends READONLY.", words -> new ReadWrite());
   }

@@ -35,8 +35,10 @@ public final class ConnectionCommands {
 
   private final ClientRegistry clients;
   private final Supplier<UserTable> users;
+  private final boolean announcesReplicas;
 
-  public ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users) {
+  public ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users, boolean announcesReplicas) {
+    this.announcesReplicas = announcesReplicas;
     this.clients = clients;
     this.users = users;
   }
@@ -147,8 +149,10 @@ public final class ConnectionCommands {
     return RespValue.OK;
   }
 
-  private static RespValue readOnly(ClientSession session, boolean on) {
-    session.terms(session.terms().withReadOnly(on));
+  /** Some clients send it on each connection. It asks for stale reads only if the slot map names replicas. */
+  private RespValue readOnly(ClientSession session, boolean on) {
+    session.readOnly(on);
+    session.terms(session.terms().withReadOnly(on && announcesReplicas));
     return RespValue.OK;
   }
 

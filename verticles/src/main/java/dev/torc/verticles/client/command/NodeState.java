@@ -67,7 +67,7 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
 
   /** At the configured levels. */
   public Tolerance tolerance() {
-    return shared.tolerance(config.cluster().readLevel(), config.cluster().writeLevel());
+    return shared.tolerance(config.cluster().levels().read(), config.cluster().levels().write());
   }
 
   public KeyRequests requests(CoordinatorShell shell) {
@@ -81,7 +81,6 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
   }
 
   public Requirements requirements() {
-    return new Requirements(config.cluster().readLevel(), config.cluster().writeLevel(),
-        config.request().maxTimeoutMillis(), () -> view().policies());
+    return new Requirements(config.cluster().levels(), config.request().maxTimeoutMillis(), () -> view().policies());
   }
 }

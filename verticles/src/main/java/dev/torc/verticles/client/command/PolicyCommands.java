@@ -122,7 +122,8 @@ public final class PolicyCommands {
   }
 
   private Optional<RespValue> contradiction(Bytes prefix, PolicyTable after) {
-    return after.resolve(prefix).contradiction(requests.ring().replicas(), defaults.readLevel(), defaults.writeLevel())
+    var levels = defaults.levels();
+    return after.resolve(prefix).contradiction(requests.ring().replicas(), levels.read(), levels.write())
         .map(wrong -> ErrorCode.ERR.error(wrong + " of '" + prefix + "'"));
   }
 

@@ -2,8 +2,8 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespBuffer;
@@ -204,11 +204,10 @@ public final class ClientLoop {
   }
 
   /** Samples the keys of a command for {@link HotKeys}. */
-  void sample(Command command, int database) {
-    int count = command.keys().size();
-    untilSample -= count;
+  void sample(List<Bytes> keys, int database) {
+    untilSample -= keys.size();
     while (untilSample < 0) {
-      meters.hotKeys().add(database, command.keys().get(count + untilSample), nowMillis);
+      meters.hotKeys().add(database, keys.get(keys.size() + untilSample), nowMillis);
       untilSample += random.nextInt(1, 2 * HotKeys.ONE_IN);
     }
   }

@@ -34,6 +34,7 @@ public final class ClientSession {
   Bytes libraryName = Bytes.EMPTY;
   Bytes libraryVersion = Bytes.EMPTY;
   ReplyMode replyMode = ReplyMode.ON;
+  private boolean readOnly;
   boolean noEvict;
   boolean noTouch;
   /** What the next command gets. */
@@ -117,6 +118,11 @@ public final class ClientSession {
     libraryVersion = newLibraryVersion;
   }
 
+  /** Whether the client has sent READONLY. */
+  public void readOnly(boolean newReadOnly) {
+    readOnly = newReadOnly;
+  }
+
   public void noEvict(boolean newNoEvict) {
     noEvict = newNoEvict;
   }
@@ -187,6 +193,7 @@ public final class ClientSession {
     name = Bytes.EMPTY;
     replyMode = ReplyMode.ON;
     watchedMemory.resize(0);
+    readOnly = false;
     noEvict = false;
     noTouch = false;
     terms = ConnectionTerms.fresh(id).withIdentity(identity());
@@ -200,7 +207,7 @@ public final class ClientSession {
   String line(Tracker tracker, boolean isMonitor, boolean isBlocked, int queryBytes, long outputBytes, long nowMillis) {
     String flags = (isMonitor ? "O" : "") + (type().equals("pubsub") ? "P" : "") + (isBlocked ? "b" : "")
         + tracker.letters()
-        + (terms.readOnly() ? "r" : "")
+        + (readOnly ? "r" : "")
         + (noEvict ? "e" : "")
         + (noTouch ? "T" : "");
     return "id=" + id + " addr=" + address + " laddr=" + localAddress + " fd=-1 name=" + name.text() + " age="

@@ -360,9 +360,10 @@ final class CommandDispatch {
 
     void submit(CommandSpec spec) {
       takeTicket();
-      keys = command.keys().size();
+      var named = command.keys();
+      keys = named.size();
       keysInProgress += keys;
-      loop.sample(command, terms.database());
+      loop.sample(named, terms.database());
       path = loop.handler().choose(spec, command, terms);
       boolean isProgram = path instanceof CommandPath.Ordered;
       if (command instanceof TransactionCommand.Exec) {

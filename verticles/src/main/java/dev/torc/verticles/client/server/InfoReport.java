@@ -5,6 +5,7 @@ import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.path.order.BlockedClients;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer.Owed;
 import dev.torc.engine.EngineFigures;
@@ -368,8 +369,8 @@ public final class InfoReport {
     line(text, "fitness", view.fitness(view.self()).complaint().orElse("is fit").substring("is ".length()));
     line(text, "cluster_key", keyState(view));
     line(text, "replicas", view.isFormed() ? view.ring().replicas() : config.cluster().replicas());
-    line(text, "read_level", config.cluster().readLevel());
-    line(text, "write_level", config.cluster().writeLevel());
+    line(text, "read_level", DefaultLevels.word(config.cluster().levels().namedRead()));
+    line(text, "write_level", DefaultLevels.word(config.cluster().levels().namedWrite()));
     line(text, "fsync", config.engine().fsync().name().toLowerCase(Locale.ROOT));
     line(text, "sync_us", node.engine().syncs().recentMicros());
     line(text, "disk", node.engine().refusal().orElse("ok"));

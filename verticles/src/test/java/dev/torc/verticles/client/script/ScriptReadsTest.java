@@ -6,11 +6,11 @@ import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
-import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
@@ -51,7 +51,7 @@ class ScriptReadsTest {
     var requests = (Requests) Proxy.newProxyInstance(Requests.class.getClassLoader(), new Class<?>[] {Requests.class},
         (proxy, method, arguments) -> sent.add(arguments[0]));
     var commands = new FunctionCommands(new Functions(1 << 20), new ScriptThreads(1), requests,
-        new Requirements(Level.QUORUM, Level.QUORUM, 60_000, () -> PolicyTable.EMPTY), null, 1 << 20);
+        new Requirements(DefaultLevels.AUTO, 60_000, () -> PolicyTable.EMPTY), null, 1 << 20);
     var call = new FunctionCommand.Call(Bytes.of("f"), false, List.of(), List.of(), Optional.empty());
 
     IntStream.range(0, 500).forEach(i -> commands.find(call, found -> {}, answers::add));
