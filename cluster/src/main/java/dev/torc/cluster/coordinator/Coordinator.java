@@ -98,7 +98,7 @@ public final class Coordinator {
   Ring ring;
   private SharedSlots shared;
   private boolean trustsClock = true;
-  int format = Format.FIFTH;
+  int format = Format.SIXTH;
   Requirements requirements;
   IntPredicate isCatchingUp = slot -> false;
   Supplier<List<NodeId>> unsettledVoters = List::of;
@@ -167,7 +167,7 @@ public final class Coordinator {
     return node.equals(self) || live.contains(node);
   }
 
-  /** @param ofCluster the lowest format of all members; format 5 until this is called */
+  /** @param ofCluster the lowest format of all members; format 6 until this is called */
   public void onFormat(int ofCluster) {
     format = ofCluster;
   }

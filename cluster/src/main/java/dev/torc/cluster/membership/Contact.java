@@ -5,7 +5,7 @@ import java.util.Objects;
 /**
  * The address of a peer for gossip, and the format of messages to it.
  *
- * @param format the lower format of both nodes, or format 5 while the peer's is not known
+ * @param format the lower format of both nodes, or format 6 while the peer's is not known
  */
 public record Contact(String host, int port, int format) {
 

@@ -40,7 +40,7 @@ final class Targets {
 
   Contact contact(Member member) {
     return new Contact(member.host(), member.peerPort(),
-        Math.clamp(member.format(), Format.FIFTH, table.self().format()));
+        Math.clamp(member.format(), Format.SIXTH, table.self().format()));
   }
 
   void onMembers(List<NodeId> ids) {
@@ -85,7 +85,7 @@ final class Targets {
   Optional<Contact> seed(boolean isLonely) {
     boolean wanted = isLonely || !table.isClosed() && table.size() < config.expect();
     var seed = wanted && !seeds.isEmpty() ? Optional.of(seeds.get(random.nextInt(seeds.size()))) : unknownSeed();
-    return seed.map(it -> new Contact(it.host(), it.port(), Format.FIFTH));
+    return seed.map(it -> new Contact(it.host(), it.port(), Format.SIXTH));
   }
 
   /** While a peer is away, the seeds take turns at which no peer is known. Known addresses are asked as peers. */

@@ -15,24 +15,27 @@ public final class Format {
   /** The format of commit 72395826. The same holds for it. */
   public static final int THIRD = 3;
 
-  /** The format of commit 0cd71026. The same holds for it, but format 5 sends its first messages in this form. */
+  /** The format of commit 0cd71026. The same holds for it. */
   public static final int FOURTH = 4;
 
-  /** The format of version 0.5.0, commit 525c296b, and the lowest one between nodes. */
+  /** The format of version 0.5.0, commit 525c296b. The same holds, but format 6 sends its first messages in it. */
   public static final int FIFTH = 5;
 
+  /** The format of version 0.6.0, commit 64391049, and the lowest one between nodes. */
+  public static final int SIXTH = 6;
+
   /** The format of this release. */
-  public static final int CURRENT = 6;
+  public static final int CURRENT = 7;
 
   /** Why a node of an earlier format is refused. */
-  public static final String TOO_OLD = "it has a format below 5, and this release shares a cluster only with formats 5"
-      + " and 6. Stop all nodes, upgrade them, and start them again";
+  public static final String TOO_OLD = "it has a format below 6, and this release shares a cluster only with formats 6"
+      + " and 7. Stop all nodes, upgrade them, and start them again";
 
   private Format() {}
 
   /**
-   * The lowest format of all members, including those that are down. Every node can read it. An entry below format 5 is
-   * from the disk. Its member takes no part until it is upgraded, and may then have format 5.
+   * The lowest format of all members, including those that are down. Every node can read it. An entry below format 6 is
+   * from the disk. Its member takes no part until it is upgraded, and may then have format 6.
    */
   public static int ofCluster(Collection<Member> members) {
     int lowest = CURRENT;
@@ -41,6 +44,6 @@ public final class Format {
         lowest = Math.min(lowest, member.format());
       }
     }
-    return Math.max(FIFTH, lowest);
+    return Math.max(SIXTH, lowest);
   }
 }

@@ -42,7 +42,7 @@ public record PeerHello(String cluster, NodeId node, int format) {
       throw new MalformedException("not a node of Torc");
     }
     int format = in.u16();
-    if (format < Format.FIFTH) {
+    if (format < Format.SIXTH) {
       throw new MalformedException(format >= Format.FIRST ? Format.TOO_OLD : "speaks format " + format);
     }
     var hello = new PeerHello(in.text(), new NodeId(in.i64()), format);

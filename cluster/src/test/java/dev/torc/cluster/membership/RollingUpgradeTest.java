@@ -14,7 +14,7 @@ class RollingUpgradeTest {
 
   @Test
   void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
-    int former = Format.FIFTH;
+    int former = Format.SIXTH;
     for (int seed = 0; seed < 20; seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = seed % 4 * 0.1;
@@ -43,27 +43,27 @@ class RollingUpgradeTest {
     var net = GossipNet.formed(1, 3, 120_000);
     var down = net.nodes.get(2);
     down.kill();
-    down.format = Format.FIFTH;
+    down.format = Format.SIXTH;
     down.start();
     net.run(5_000);
     down.kill();
     net.run(30_000);
     assertThat(net.nodes.get(0).gossiper.alive(down.id)).isFalse();
-    assertThat(format(net.nodes.get(0))).isEqualTo(Format.FIFTH);
+    assertThat(format(net.nodes.get(0))).isEqualTo(Format.SIXTH);
   }
 
-  /** A node that is upgraded later may get format 5, so the entries on the disk hold the format there. */
+  /** A node that is upgraded later may get format 6, so the entries on the disk hold the format there. */
   @Test
-  void nodesWhoseStoredEntriesSayFormatFourHaveFormatFiveUntilTheLastOneHasStarted() {
+  void nodesWhoseStoredEntriesSayFormatFiveHaveFormatSixUntilTheLastOneHasStarted() {
     var net = GossipNet.formed(1, 3, 120_000);
     net.nodes.forEach(GossipNet.Node::kill);
     for (var node : net.nodes) {
-      node.disk = node.disk.stream().map(it -> it.inFormat(Format.FOURTH)).toList();
+      node.disk = node.disk.stream().map(it -> it.inFormat(Format.FIFTH)).toList();
     }
     for (var node : net.nodes.subList(0, 2)) {
       node.start();
       net.run(10_000);
-      assertThat(format(node)).isEqualTo(Format.FIFTH);
+      assertThat(format(node)).isEqualTo(Format.SIXTH);
     }
     net.nodes.get(2).start();
     net.runUntil(60_000, () -> net.nodes.stream().allMatch(node -> format(node) == Format.CURRENT));

@@ -41,13 +41,13 @@ class FormatOneTest {
   }
 
   @Test
-  void inTheFormOfFormatFourOnlyTheFirstMessageOfFormatFiveIsAnswered() {
-    for (int sender : new int[] {Format.FOURTH, Format.FIFTH}) {
-      byte[] syn = GossipCodec.encode(synOf(MEMBER.inFormat(sender)), Format.FOURTH);
-      assertThat(GossipCodec.isTooOld(syn, GossipCodec.decode(syn))).isEqualTo(sender == Format.FOURTH);
-      assertThat(GossipCodec.format(syn)).isEqualTo(Format.FIFTH);
+  void inTheFormOfFormatFiveOnlyTheFirstMessageOfFormatSixIsAnswered() {
+    for (int sender : new int[] {Format.FIFTH, Format.SIXTH}) {
+      byte[] syn = GossipCodec.encode(synOf(MEMBER.inFormat(sender)), Format.FIFTH);
+      assertThat(GossipCodec.isTooOld(syn, GossipCodec.decode(syn))).isEqualTo(sender == Format.FIFTH);
+      assertThat(GossipCodec.format(syn)).isEqualTo(Format.SIXTH);
 
-      byte[] other = GossipCodec.encode(new Ack2("c", List.of(MEMBER.inFormat(sender))), Format.FOURTH);
+      byte[] other = GossipCodec.encode(new Ack2("c", List.of(MEMBER.inFormat(sender))), Format.FIFTH);
       assertThat(GossipCodec.isTooOld(other, GossipCodec.decode(other))).isTrue();
     }
   }
@@ -82,7 +82,7 @@ class FormatOneTest {
   void membersOfTheFirstFormatNameNone() throws IOException {
     assertThat(MEMBER.inFormat(Format.FIRST).revised().revised().format()).isEqualTo(Format.FIRST);
     assertThat(MEMBER.revised().inLife(99).format()).isEqualTo(Format.CURRENT);
-    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.FIFTH);
+    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.SIXTH);
     assertThat(Format.ofCluster(List.of(MEMBER, MEMBER))).isEqualTo(Format.CURRENT);
   }
 
@@ -90,7 +90,7 @@ class FormatOneTest {
   void gossipOfALaterFormatIsRefusedAndNamed() {
     byte[] later = GossipCodec.sealed(new ByteWriter(8).u8(9).u8(1));
     assertThatThrownBy(() -> GossipCodec.decode(later)).isInstanceOf(MalformedException.class)
-        .hasMessage("gossip of format 8, this node reads 1 to 6");
+        .hasMessage("gossip of format 8, this node reads 1 to 7");
   }
 
   private static Member entry(GossipMessage message) {

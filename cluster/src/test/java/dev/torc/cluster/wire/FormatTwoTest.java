@@ -26,28 +26,28 @@ class FormatTwoTest {
   private static final Member NEWCOMER = Member.founding(new NodeId(7), "n7", 1, "host", 7001, 17001, "", "", 1);
 
   @Test
-  void aMemberOfFormatFiveReadsTheRequestOfANewNode() {
+  void aMemberOfFormatSixReadsTheRequestOfANewNode() {
     var request = new JoinRequest("torc", NEWCOMER, "", false).encode();
     var in = new ByteReader(request);
     in.i32();
     in.text();
 
-    assertThat(GossipCodec.format(in.bytes().array())).isEqualTo(Format.FIFTH);
+    assertThat(GossipCodec.format(in.bytes().array())).isEqualTo(Format.SIXTH);
     assertThat(JoinRequest.decode(request).newcomer().format()).isEqualTo(Format.CURRENT);
   }
 
   @Test
-  void aNewNodeOfFormatFiveReadsTheAnswer() {
+  void aNewNodeOfFormatSixReadsTheAnswer() {
     var state = new GossipMessage.State("torc", List.of(NEWCOMER), List.of(), Optional.empty(), Optional.empty(),
         List.of());
-    var in = new ByteReader(JoinRequest.Answer.joined(state).encode(Format.FIFTH));
+    var in = new ByteReader(JoinRequest.Answer.joined(state).encode(Format.SIXTH));
     in.text();
 
-    assertThat(GossipCodec.format(in.bytes().array())).isEqualTo(Format.FIFTH);
+    assertThat(GossipCodec.format(in.bytes().array())).isEqualTo(Format.SIXTH);
   }
 
   @Test
-  void aNodeThatReturnsToFormatFiveReadsItsVotes() {
+  void aNodeThatReturnsToFormatSixReadsItsVotes() {
     var votes = new AcceptorState(1, 2, Ballot.NONE, Ballot.NONE, Optional.empty());
 
     assertThat(TopologyCodec.encode(votes)[0]).isEqualTo((byte) Format.SECOND);
@@ -56,7 +56,7 @@ class FormatTwoTest {
   @Test
   void plainAndMergedCommandsHaveTheBytesOfFormatTwo() throws IOException {
     assertThat(samples("peer")).hasSize(38)
-        .allSatisfy(bytes -> assertThat(PeerCodec.encode(decoded(bytes), Format.FIFTH)).isEqualTo(bytes));
+        .allSatisfy(bytes -> assertThat(PeerCodec.encode(decoded(bytes), Format.SIXTH)).isEqualTo(bytes));
   }
 
   @Test
@@ -67,7 +67,7 @@ class FormatTwoTest {
   }
 
   private static PeerMessage decoded(byte[] bytes) {
-    return PeerCodec.decode(bytes, Format.FIFTH);
+    return PeerCodec.decode(bytes, Format.SIXTH);
   }
 
   private static List<byte[]> samples(String kind) throws IOException {

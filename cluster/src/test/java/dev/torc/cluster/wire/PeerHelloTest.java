@@ -16,8 +16,8 @@ class PeerHelloTest {
   @Test
   void whatIsWrittenIsRead() {
     assertThat(PeerHello.decode(HELLO.encode())).isEqualTo(HELLO);
-    assertThat(PeerHello.decode(new PeerHello("", new NodeId(-1), Format.FIFTH).encode()))
-        .isEqualTo(new PeerHello("", new NodeId(-1), Format.FIFTH));
+    assertThat(PeerHello.decode(new PeerHello("", new NodeId(-1), Format.SIXTH).encode()))
+        .isEqualTo(new PeerHello("", new NodeId(-1), Format.SIXTH));
   }
 
   @Test
@@ -36,9 +36,9 @@ class PeerHelloTest {
   }
 
   @Test
-  void aNodeOfAFormatBeforeFiveIsRefusedWithTheWayToUpgrade() {
+  void aNodeOfAFormatBeforeSixIsRefusedWithTheWayToUpgrade() {
     assertThatThrownBy(() -> PeerHello.decode(HELLO.atMost(Format.FIRST).encode())).hasMessage(Format.TOO_OLD);
-    assertThatThrownBy(() -> PeerHello.decode(HELLO.atMost(Format.FOURTH).encode())).hasMessage(Format.TOO_OLD);
+    assertThatThrownBy(() -> PeerHello.decode(HELLO.atMost(Format.FIFTH).encode())).hasMessage(Format.TOO_OLD);
   }
 
   @Test

@@ -82,7 +82,7 @@ class PackageUpgradeTest {
   @Timeout(value = 25, unit = TimeUnit.MINUTES)
   void theDebianPackageUpgradesAClusterUnderLoadWithoutAnErrorOrALoss() throws IOException {
     PackagesTest.assumeRoot();
-    install(Packages.built("_amd64.deb"), FormerRelease.debianPackage(FormerRelease.FORMAT_5));
+    install(Packages.built("_amd64.deb"), FormerRelease.debianPackage(FormerRelease.FORMAT_6));
     assertThat(ask(0, "HSET", "before", "field", "value")).isEqualTo("1");
     try (var load = Load.lightlyThrough("upgrade", ports)) {
       for (int host = 0; host < HOSTS; host++) {

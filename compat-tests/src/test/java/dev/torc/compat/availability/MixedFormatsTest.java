@@ -33,7 +33,7 @@ class MixedFormatsTest {
 
   @Test
   void emptyNodesOfEachReleaseFindTheKeyAndTheirPlaceThroughTheOtherRelease() throws IOException {
-    var former = FormerRelease.of(FormerRelease.FORMAT_5);
+    var former = FormerRelease.of(FormerRelease.FORMAT_6);
     password = Files.writeString(Cluster.fresh("mixed-password").resolve("password"), PASSWORD);
     nodes.logInWith(PASSWORD);
     try (nodes) {
@@ -62,7 +62,7 @@ class MixedFormatsTest {
 
   @Test
   void aClusterWhoseFormatHasRisenRefusesANodeOfTheFormerReleaseWithTheReason() throws IOException {
-    var former = FormerRelease.of(FormerRelease.FORMAT_5);
+    var former = FormerRelease.of(FormerRelease.FORMAT_6);
     password = Files.writeString(Cluster.fresh("mixed-password").resolve("password"), PASSWORD);
     nodes.logInWith(PASSWORD);
     try (nodes) {
@@ -71,7 +71,7 @@ class MixedFormatsTest {
       start(former::start, 1, "join", address(0));
 
       assertThat(nodes.assertEnds("n2")).isEqualTo(1);
-      assertThat(nodes.log("n2")).contains("the cluster has format 6, and this node has an older release, of format 5");
+      assertThat(nodes.log("n2")).contains("the cluster has format 7, and this node has an older release, of format 6");
     }
   }
 

@@ -54,7 +54,7 @@ class RollingUpgradeTest {
 
   @BeforeAll
   static void startTheFormerRelease() {
-    former = FormerRelease.of(FormerRelease.FORMAT_5);
+    former = FormerRelease.of(FormerRelease.FORMAT_6);
     nodes = new SingleNodes("upgrade", NODES);
     startAll(former::start);
     for (int i = 0; i < KEYS; i++) {

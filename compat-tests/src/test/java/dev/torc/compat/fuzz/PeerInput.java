@@ -21,7 +21,7 @@ final class PeerInput {
   private static final int MOST_BYTES = 1 << 16;
   private static final int SAMPLES = 600;
   private static final List<Consumer<byte[]>> DECODERS = List.of(PeerInput::checkMessage,
-      bytes -> PeerCodec.decode(bytes, Format.FIFTH), PeerHello::decode, JoinRequest::decode,
+      bytes -> PeerCodec.decode(bytes, Format.SIXTH), PeerHello::decode, JoinRequest::decode,
       JoinRequest.Answer::decode, StateRequest::decode,
       bytes -> GossipCodec.decode(SampleMessages.withChecksum(bytes)));
 

@@ -27,6 +27,7 @@ public final class FormerRelease {
   public static final String FORMAT_3 = "72395826c1004b9ca251518b6871b8b046ba9bd8";
   public static final String FORMAT_4 = "0cd710268b7464ed53ff38fe4538bef7549ba117";
   public static final String FORMAT_5 = "525c296b1b18bbcfcfc445bd0f55c4102ea4a439";
+  public static final String FORMAT_6 = "6439104956a6c50761bdaa5595dc69048713e7f7";
 
   private static final List<String> MODULES = List.of("protocol", "script", "commands", "client", "cluster", "engine",
       "verticles", "cli");

@@ -189,7 +189,7 @@ public final class KeySearch {
   }
 
   private byte[] stateRequest() {
-    return new StateRequest(config.cluster().name(), Format.FIFTH).encode();
+    return new StateRequest(config.cluster().name(), Format.SIXTH).encode();
   }
 
   private Found withoutDemand(Address node, byte[] answer) {

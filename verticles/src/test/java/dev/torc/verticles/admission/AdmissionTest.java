@@ -143,7 +143,7 @@ class AdmissionTest {
         .allMatch(node -> nodes.ask(node, "", "INFO torc").contains("cluster_key:ready")));
     nodes.stop("c");
     try (var older = connect("a"); var current = connect("a"); var udp = new DatagramSocket()) {
-      var hello = framed(new PeerHello("torc", id("b"), Format.FIFTH).encode());
+      var hello = framed(new PeerHello("torc", id("b"), Format.SIXTH).encode());
       older.getOutputStream().write(hello);
       assertThat(older.getInputStream().readNBytes(hello.length)).hasSameSizeAs(hello);
       current.getOutputStream().write(framed(new PeerHello("torc", id("b"), Format.CURRENT).encode()));

@@ -98,14 +98,14 @@ class PeerServerTest {
   }
 
   @Test
-  void aHelloOfAFormatBeforeFiveIsRefused() throws Exception {
+  void aHelloOfAFormatBeforeSixIsRefused() throws Exception {
     assertRefused(new PeerHello("torc", RawPeer.ID, Format.FIRST).encode());
-    assertRefused(new PeerHello("torc", RawPeer.ID, Format.FOURTH).encode());
+    assertRefused(new PeerHello("torc", RawPeer.ID, Format.FIFTH).encode());
   }
 
   @Test
   void aHelloIsAnsweredInTheLowerFormatOfBothNodes() throws Exception {
-    for (int format : new int[] {Format.FIFTH, Format.CURRENT, 77}) {
+    for (int format : new int[] {Format.SIXTH, Format.CURRENT, 77}) {
       try (var peer = RawPeer.to(port())) {
         peer.send(new PeerHello("torc", RawPeer.ID, format).encode());
         assertThat(PeerHello.decode(peer.receiveBytes()).format()).isEqualTo(Math.min(format, Format.CURRENT));

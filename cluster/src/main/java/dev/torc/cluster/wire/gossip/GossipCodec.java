@@ -74,17 +74,17 @@ public final class GossipCodec {
 
   /** The format for the answer to a datagram that {@link #decode} has read. */
   public static int format(byte[] datagram) {
-    return Math.max(Format.FIFTH, datagram[0] - VERSION_OF_FORMAT);
+    return Math.max(Format.SIXTH, datagram[0] - VERSION_OF_FORMAT);
   }
 
   /**
    * Whether the datagram is dropped for its format. Earlier formats are read for two purposes: the members on the disk
-   * may have them, and a node of format 5 uses format 4 in its first {@link Syn} to a seed.
+   * may have them, and a node of format 6 uses format 5 in its first {@link Syn} to a seed.
    */
   public static boolean isTooOld(byte[] datagram, GossipMessage decoded) {
-    return datagram[0] - VERSION_OF_FORMAT < Format.FIFTH
+    return datagram[0] - VERSION_OF_FORMAT < Format.SIXTH
         && !(decoded instanceof Syn syn && !syn.entries().isEmpty()
-            && syn.entries().getFirst().format() >= Format.FIFTH);
+            && syn.entries().getFirst().format() >= Format.SIXTH);
   }
 
   public static byte[] sealed(ByteWriter body) {

@@ -71,7 +71,7 @@ public record JoinRequest(String cluster, Member newcomer, String replaced, bool
 
   /** The member's format is not known yet, so the entry has the lowest format between nodes. */
   public byte[] encode() {
-    var entry = GossipCodec.encode(new GossipMessage.Ack2(cluster, List.of(newcomer)), Format.FIFTH);
+    var entry = GossipCodec.encode(new GossipMessage.Ack2(cluster, List.of(newcomer)), Format.SIXTH);
     return new ByteWriter(256).i32(MAGIC).text(cluster).bytes(Bytes.of(entry)).text(replaced)
         .bool(isForced).toArray();
   }
