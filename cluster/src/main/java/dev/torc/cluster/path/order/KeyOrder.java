@@ -32,7 +32,8 @@ import java.util.Map;
  *
  * <p>
  * So does a run of ordered commands. They start together and in their order, which the line of the connection keeps.
- * Plain commands that wait between two ordered ones join the run.
+ * Plain commands that wait between two ordered ones join the run. Commands that keep only the {@link SlotOrder} are in
+ * other lines than the rest, so they form runs of their own.
  */
 public final class KeyOrder {
   private static final int LARGE_BYTES = 32 * 1024;
@@ -56,6 +57,9 @@ public final class KeyOrder {
     default boolean mayJoin() {
       return false;
     }
+
+    /** Whether it takes the line of its slot, if it is ordered. */
+    default boolean isWithinSlot() { return false; }
   }
 
   /** The place of one command in the order. {@link #done} is called once its reply is known. */
@@ -104,6 +108,7 @@ public final class KeyOrder {
   private int running;
   private boolean barrierRuns;
   private boolean orderedRun;
+  private boolean slotRun;
 
   /**
    * Adds a command to the order.
@@ -135,7 +140,8 @@ public final class KeyOrder {
     if (running == 0 || barrierRuns) {
       return running == 0;
     }
-    return claim.access == Access.NONE || !claim.isBarrier() && claim.isOrdered == orderedRun;
+    return claim.access == Access.NONE || (!claim.isBarrier() && claim.isOrdered == orderedRun
+        && (!orderedRun || claim.waiting.isWithinSlot() == slotRun));
   }
 
   /** The commands that wait behind the last ordered one become ordered, if all of them may. */
@@ -175,6 +181,7 @@ public final class KeyOrder {
     if (running++ == 0) {
       barrierRuns = claim.isBarrier();
       orderedRun = claim.isOrdered;
+      slotRun = claim.waiting.isWithinSlot();
     }
     for (int i = 0; i < claim.keys.size(); i++) {
       var state = states.computeIfAbsent(claim.keys.get(i), absent -> new KeyState());

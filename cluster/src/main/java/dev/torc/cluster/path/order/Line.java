@@ -33,12 +33,13 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The ordered commands of one connection. They take effect in their order, because the line has one request in flight.
- * At the end of the event loop's turn, it sends the commands that wait as the next request.
+ * The ordered commands of one connection, or of one of its slots. They take effect in their order, because the line has
+ * one request in flight. At the end of the event loop's turn, it sends the commands that wait as the next request.
  *
  * <p>
  * Each command fails by itself. If a request of several is refused, each of them is sent alone. If the executor has run
- * only the first ones, the others begin the next request. While the client does not read its replies, nothing is sent.
+ * only the first ones, the others begin the next request. While the client does not read its replies, or they pile up
+ * behind a command of another line, nothing is sent.
  */
 public final class Line extends CommandScope {
   private static final int MOST_COMMANDS = 128;
@@ -46,15 +47,18 @@ public final class Line extends CommandScope {
   private static final int MOST_VOTERS = 16;
   /** The number of open requests bounds the copies of shorter texts. */
   private static final long MIN_COUNTED_TEXT_BYTES = 1 << 10;
+  /** A full pipeline of smaller replies stays within a few MB. */
+  private static final long MAX_PILED_BYTES = 4 << 10;
   /** For the admission, so many commands that share a request cost as much as one that is alone. */
   private static final int COMMANDS_OF_A_REQUEST = 8;
   /** A reply waits no longer for blocked clients, because one that reads no replies does not try. */
   private static final long MOST_SERVING_NANOS = 1_000_000_000;
 
-  /** @param onEmpty drops the line of a connection */
+  /** @param onEmpty drops the line */
   record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, Admission admission,
-      BiConsumer<Caller, Line> onEmpty) {}
+      BiConsumer<Lines.Owner, Line> onEmpty) {}
 
+  private final Lines.Owner owner;
   private final Caller connection;
   private final Sender sender;
   private final Deque<Place> places = new ArrayDeque<>(2);
@@ -179,10 +183,11 @@ public final class Line extends CommandScope {
   }
 
   /** @param sendsTexts for a request with an id, because replicas would keep the answer that a text is lacking */
-  Line(Caller connection, Sender sender, boolean sendsTexts) {
+  Line(Lines.Owner owner, Sender sender, boolean sendsTexts) {
     super(sender.loop.scopes());
     this.sendsTexts = sendsTexts;
-    this.connection = connection;
+    this.owner = owner;
+    this.connection = owner.connection();
     this.sender = sender;
   }
 
@@ -224,8 +229,8 @@ public final class Line extends CommandScope {
     places.removeIf(place -> place.hasLeft);
 
     if (places.isEmpty()) {
-      sender.onEmpty.accept(connection, this);
-    } else if (connection.isOutputFull() || connection.isHeld()) {
+      sender.onEmpty.accept(owner, this);
+    } else if (connection.isOutputFull() || connection.isHeld() || places.peek().by.memory().wouldPileUp()) {
       connection.afterOutput(schedule);
     } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())) {
       sendIfAdmitted(next());
@@ -408,6 +413,10 @@ public final class Line extends CommandScope {
       StreamReaders.deliveries(readers, result.entries()).forEach(sender.requests.events()::onEntries);
       result.events().forEach(sender.requests.events()::send);
     }
+    if (readsAgainLater(sent, results)) {
+      sent.forEach(place -> place.isSent = false);
+      return;
+    }
     Action pass = () -> runNow(() -> pass(sent, results));
     // For a woken BLMOVE, the writer that has woken it waits instead.
     if (sender.blocked.isAwaited() && !(sent.getFirst().work.program() instanceof Program.Retry)) {
@@ -415,6 +424,12 @@ public final class Line extends CommandScope {
     } else {
       pass.run();
     }
+  }
+
+  /** Many lines of a connection may have begun before the size of their replies was known. */
+  private static boolean readsAgainLater(List<Place> sent, List<ProgramResult> results) {
+    return sent.getFirst().by.memory().wouldPileUp() && sent.stream().allMatch(place -> place.work.onlyReads())
+        && results.stream().mapToLong(result -> result.reply().size()).sum() > MAX_PILED_BYTES;
   }
 
   /** Redis serves the clients that wait for an element within the command that adds it. */

@@ -8,17 +8,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The lines of the connections of one event loop. A line exists while it has commands. */
+/**
+ * The lines of the connections of one event loop: one for a connection, and one for {@linkplain SlotOrder each slot} of
+ * a cluster client. A line exists while it has commands.
+ */
 public final class Lines {
-  private final Map<Caller, Line> lines = new LinkedHashMap<>();
+  record Owner(Caller connection, int slot) {}
+
+  private final Map<Owner, Line> lines = new LinkedHashMap<>();
   private final Line.Sender sender;
 
   public Lines(KeyRequests requests, BlockedClients.Shared blocked, Admission admission) {
     this.sender = new Line.Sender(requests, requests.loop(), blocked, admission, lines::remove);
   }
 
-  boolean isIdle(Caller connection) {
-    return !lines.containsKey(connection);
+  boolean isIdle(Caller connection, ConnectionTerms by) {
+    return !lines.containsKey(new Owner(connection, by.slot()));
   }
 
   /**
@@ -29,10 +34,11 @@ public final class Lines {
   public void enter(Caller connection, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<Line.Place> first) {
     sender.loop().scopes().scope().onLine();
+    var owner = new Owner(connection, by.slot());
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
     var line = by.requestId().isPresent()
-        ? new Line(connection, sender, true)
-        : lines.computeIfAbsent(connection, absent -> new Line(connection, sender, false));
+        ? new Line(owner, sender, true)
+        : lines.computeIfAbsent(owner, absent -> new Line(owner, sender, false));
     var place = line.add(by, reply);
     place.resume(() -> first.accept(place));
   }

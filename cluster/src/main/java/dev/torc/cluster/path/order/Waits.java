@@ -198,7 +198,7 @@ public final class Waits {
     private boolean mayWaitUntried() {
       long millis = ((BlockingCommand) command).waitMillis().orElseThrow();
       return (millis == 0 || millis >= POLL_MILLIS) && !(command instanceof StreamCommand)
-          && !isRepeated() && lines.isIdle(call.caller());
+          && !isRepeated() && lines.isIdle(call.caller(), call.by());
     }
 
     private boolean isRepeated() { return call.by().requestId().filter(RequestId::isRepeated).isPresent(); }

@@ -25,6 +25,11 @@ public interface CommandMemory {
     read.run();
   }
 
+  /** Whether much of its connection's output waits already, and its reply would wait for an earlier command too. */
+  default boolean wouldPileUp() {
+    return false;
+  }
+
   /** Goes on when all earlier commands of the connection have their replies. */
   default void awaitTurn(Action step) {
     step.run();

@@ -29,17 +29,19 @@ import java.util.Optional;
  * @param watched the keys that a transaction depends on, with their fingerprints
  * @param memory takes what the command reads or makes, until its reply
  * @param requestId of a command in KV.ONCE
+ * @param slot an ordered command keeps its order with the commands of this slot, or of {@link #ALL_SLOTS}
  */
 public record ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write,
     boolean readOnly, Optional<Session> session, RecentWrites writes, RespVersion version, Identity identity,
-    Map<Key, Long> watched, CommandMemory memory, Optional<RequestId> requestId) {
+    Map<Key, Long> watched, CommandMemory memory, Optional<RequestId> requestId, int slot) {
+  public static final int ALL_SLOTS = -1;
   private static final Optional<Level> ONE = Optional.of(Level.ONE);
 
   /** The terms of a client that has not changed any setting. */
   public static ConnectionTerms fresh(long line) {
     return new ConnectionTerms(line, 0, Optional.empty(), Optional.empty(), false, Optional.empty(),
-        new RecentWrites(),
-        RespVersion.RESP2, Identity.UNKNOWN, Collections.emptyMap(), CommandMemory.NONE, Optional.empty());
+        new RecentWrites(), RespVersion.RESP2, Identity.UNKNOWN, Collections.emptyMap(), CommandMemory.NONE,
+        Optional.empty(), ALL_SLOTS);
   }
 
   /** The key of this name in the selected database. */
@@ -58,46 +60,51 @@ public record ConnectionTerms(long line, int database, Optional<Level> read, Opt
 
   public ConnectionTerms withLevels(Optional<Level> newRead, Optional<Level> newWrite) {
     return new ConnectionTerms(line, database, newRead, newWrite, readOnly, session, writes, version, identity, watched,
-        memory, requestId);
+        memory, requestId, slot);
   }
 
   public ConnectionTerms withDatabase(int selected) {
     return new ConnectionTerms(line, selected, read, write, readOnly, session, writes, version, identity, watched,
-        memory, requestId);
+        memory, requestId, slot);
   }
 
   public ConnectionTerms withReadOnly(boolean on) {
     return new ConnectionTerms(line, database, read, write, on, session, writes, version, identity, watched, memory,
-        requestId);
+        requestId, slot);
   }
 
   public ConnectionTerms withSession(Optional<Session> newSession) {
     return new ConnectionTerms(line, database, read, write, readOnly, newSession, writes, version, identity, watched,
-        memory, requestId);
+        memory, requestId, slot);
   }
 
   public ConnectionTerms withVersion(RespVersion newVersion) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, newVersion, identity, watched,
-        memory, requestId);
+        memory, requestId, slot);
   }
 
   public ConnectionTerms withIdentity(Identity newIdentity) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, newIdentity, watched,
-        memory, requestId);
+        memory, requestId, slot);
   }
 
   public ConnectionTerms withWatched(Map<Key, Long> newWatched) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, newWatched,
-        memory, requestId);
+        memory, requestId, slot);
   }
 
   public ConnectionTerms withMemory(CommandMemory newMemory) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, watched,
-        newMemory, requestId);
+        newMemory, requestId, slot);
   }
 
   public ConnectionTerms withRequestId(RequestId id) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, watched,
-        memory, Optional.of(id));
+        memory, Optional.of(id), slot);
+  }
+
+  public ConnectionTerms withinSlot(int ofKeys) {
+    return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, watched,
+        memory, requestId, ofKeys);
   }
 }

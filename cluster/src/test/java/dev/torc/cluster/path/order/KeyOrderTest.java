@@ -176,6 +176,19 @@ public class KeyOrderTest {
     assertThat(started).hasSize(3);
   }
 
+  @Test
+  void commandsInTheLinesOfTheirSlotsDoNotPassOneOfTheCommonLine() {
+    submit("INCR {a}", "INCR {b}", "INCR several", "INCR {a}");
+    assertThat(started).containsExactly("INCR {a}", "INCR {b}");
+
+    done(0);
+    done(1);
+    assertThat(started).endsWith("INCR {b}", "INCR several");
+
+    done(2);
+    assertThat(started).endsWith("INCR several", "INCR {a}");
+  }
+
   /** INCR stands for the ordered commands. */
   private void submit(String... lines) {
     for (var line : lines) {
@@ -189,6 +202,9 @@ public class KeyOrderTest {
         public boolean mayJoin() {
           return line.startsWith("GET") || line.startsWith("SET");
         }
+
+        @Override
+        public boolean isWithinSlot() { return line.contains("{"); }
       });
       claims.add(claim);
       order.submit(claim);

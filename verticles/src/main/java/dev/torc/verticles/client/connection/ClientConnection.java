@@ -353,6 +353,11 @@ public final class ClientConnection implements Caller {
     return session.identity().isKnown() ? loop.limits().outputPauseBytes() : UNKNOWN_BYTES / 4;
   }
 
+  /** Whether the replies that wait for the client, or for an earlier reply, reach {@code client.output-pause}. */
+  boolean hasBacklog() {
+    return !closed && output.unsentBytes() >= outputPauseBytes();
+  }
+
   void countWrites() {
     if (!closed) {
       quotas.fit(session.terms.writes());

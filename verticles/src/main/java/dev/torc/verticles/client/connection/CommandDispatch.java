@@ -7,6 +7,7 @@ import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.order.ReplyTurns;
+import dev.torc.cluster.path.order.SlotOrder;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.cluster.path.port.CommandScope;
@@ -302,7 +303,10 @@ final class CommandDispatch {
     private final ConnectionTerms terms;
     /** Null if it {@link #isPlain}. */
     private final Reservation memory;
-    /** A plain GET or SET makes nothing but its reply, and is too short to be timed. */
+    /**
+     * A GET or a SET makes nothing but its reply, and is too short to be timed. At the cluster port, its line must know
+     * whether replies pile up.
+     */
     private final boolean isPlain;
     private long startNanos;
     /** How long it has waited behind earlier commands of the connection. */
@@ -336,9 +340,10 @@ final class CommandDispatch {
       this.calls = calls;
       this.startNanos = startNanos;
       this.arguments = input.take(words);
-      this.isPlain = command instanceof DataCommand.Get || command instanceof DataCommand.Set;
+      this.isPlain = (command instanceof DataCommand.Get || command instanceof DataCommand.Set)
+          && !connection.isClusterClient();
       this.memory = isPlain ? null : Reservation.forWork(loop.memory());
-      var own = isPlain ? session.terms : session.terms.withMemory(this);
+      var own = SlotOrder.terms(command, connection, isPlain ? session.terms : session.terms.withMemory(this));
       this.terms = once == null ? own : own.withRequestId(new RequestId(once, own.identity()));
     }
 
@@ -383,6 +388,9 @@ final class CommandDispatch {
     public boolean mayJoin() {
       return path.mayJoin();
     }
+
+    @Override
+    public boolean isWithinSlot() { return terms.slot() != ConnectionTerms.ALL_SLOTS; }
 
     /** The connection has just given this memory back, but EXEC holds the keys until its reply. */
     private void countWatched() {
@@ -471,6 +479,11 @@ final class CommandDispatch {
       boolean wouldPileUp = memory.bytes() + more > MemoryShare.LARGE_BYTES && replies.isFull()
           && pipeline.awaitsEarlier(ticket);
       return !wouldPileUp && memory.takes(more);
+    }
+
+    @Override
+    public boolean wouldPileUp() {
+      return connection.hasBacklog() && pipeline.awaitsEarlier(ticket);
     }
 
     @Override
