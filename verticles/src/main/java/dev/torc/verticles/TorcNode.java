@@ -265,8 +265,7 @@ public final class TorcNode {
     gossip = new GossipVerticle(opened.gossiper, state.shared(), socket,
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
-            config.cluster().replicas(),
-            config.cluster().levels().read().isLocal() && config.cluster().levels().write().isLocal(),
+            config.cluster().replicas(), config.cluster().levels(),
             config.cluster().expect() == 1 && !config.topology().join(), this::load,
             fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));

@@ -7,6 +7,7 @@ import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.Lines;
+import dev.torc.cluster.path.order.OrderedSizes;
 import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.order.ProgramWork;
 import dev.torc.cluster.path.order.Waits;
@@ -111,7 +112,9 @@ public final class KeyCommands {
       waits.begin(call, work);
       return;
     }
-    lines.enter(call.caller(), by, call.reply(), place -> place.send(work, result -> {
+    long readBytes = OrderedSizes.knownBytes(command, requests.sizes());
+    lines.enter(call.caller(), by, call.reply(), place -> place.reading(readBytes).send(work, result -> {
+      OrderedSizes.learn(command, result.reply(), requests.sizes());
       if (result.isTooLarge() && path == CommandPath.Ordered.ELSE_PLAIN && command instanceof DataCommand.MSet) {
         onError(call, path, new Outcome.Refused(Outcome.Reason.TOO_LARGE, "it exceeds a batch"), place);
       } else if (result.isTooLarge() || result.rest().isPresent()) {

@@ -32,6 +32,11 @@ public record DefaultLevels(Optional<Level> namedRead, Optional<Level> namedWrit
     return isAuto() ? Level.STRONG : Level.SLOPPY;
   }
 
+  /** One word if both are equal, and otherwise that of reads and that of writes. */
+  public String text() {
+    return namedRead.equals(namedWrite) ? word(namedRead) : word(namedRead) + " and " + word(namedWrite);
+  }
+
   /** As in the configuration. */
   public static String word(Optional<Level> level) {
     return level.map(Level::toString).orElse(AUTO_WORD);

@@ -49,7 +49,7 @@ class KeySpreadTest {
   @Test
   void anEntryThatCameInAnOlderFormatDoesNotCountAsOneWithoutAKey() {
     var other = member(2, 7, true, true)
-        .withAccess(new MemberAccess(new KeyState(7, true, true), 2_000_000_000, true, true, 9));
+        .withAccess(new MemberAccess(new KeyState(7, true, true), 2_000_000_000, true, true, 9, "auto"));
 
     assertThat(sent(other, Format.CURRENT)).isEqualTo(other);
     assertThat(next(true, with(1, 0), sent(other, Format.SECOND))).isEqualTo(new Step.Wait());

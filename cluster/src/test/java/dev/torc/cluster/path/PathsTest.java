@@ -375,6 +375,11 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   public void onAwaited(List<Key> keys) {}
 
   @Override
+  public long knownBytes(Bytes key) {
+    return 0;
+  }
+
+  @Override
   public long expectedBytes(Bytes key) {
     return 0;
   }

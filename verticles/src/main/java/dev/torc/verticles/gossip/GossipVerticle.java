@@ -9,6 +9,7 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.TopologyMessage;
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.protocol.binary.MalformedException;
@@ -41,7 +42,7 @@ public final class GossipVerticle extends VerticleBase {
    *   receives the generation of a later life of this node, if peers know one; {@code onRemoved} is called if this node
    *   is no member any more; {@code onCurrent} is called when clients may be served
    */
-  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, boolean hasLocalLevels,
+  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, DefaultLevels levels,
       boolean foundsAlone, Supplier<NodeLoad> load, Function<Moment, Fitness> fitness, Keeping keeping,
       Topologies.Saved saved,
       BiConsumer<String, List<Member>> onRefused, BiConsumer<Long, List<Member>> onOutlived, Runnable onRemoved,
@@ -129,8 +130,8 @@ public final class GossipVerticle extends VerticleBase {
   private MemberAccess access() {
     return new MemberAccess(shared.key().state(),
         around.tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L),
-        publication.isCutOff(around.hasLocalLevels()), around.foundsAlone(),
-        shared.current().policies().configuredDigest());
+        publication.isCutOff(around.levels().read().isLocal() && around.levels().write().isLocal()),
+        around.foundsAlone(), shared.current().policies().configuredDigest(), around.levels().text());
   }
 
   private void onPacket(DatagramPacket packet) {

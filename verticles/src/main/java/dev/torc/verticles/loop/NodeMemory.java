@@ -58,6 +58,11 @@ public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget repli
   }
 
   @Override
+  public long knownBytes(Bytes key) {
+    return sizes.known(key);
+  }
+
+  @Override
   public void onRead(Bytes key, long bytes) {
     sizes.saw(key, bytes);
   }

@@ -89,6 +89,8 @@ public final class Line extends CommandScope {
     /** Null unless it waits for the programs of earlier commands. */
     private Action deferredStep;
     private final List<Action> releases = new ArrayList<>(0);
+    /** The size of the large values that it is known to return. */
+    private long readBytes;
     private boolean isSent;
     private boolean goesAlone;
     private boolean hasLeft;
@@ -111,6 +113,12 @@ public final class Line extends CommandScope {
       work = next;
       isSent = false;
       schedule();
+    }
+
+    /** The command returns large values, so small commands of other lines may pass it. */
+    public Place reading(long bytes) {
+      readBytes = bytes;
+      return this;
     }
 
     /** Runs the step when each earlier command has its program, or has left. */
@@ -241,7 +249,7 @@ public final class Line extends CommandScope {
     long bytes = 0;
     boolean hasScript = false;
     for (var place : next) {
-      bytes += place.work.bytes();
+      bytes += place.work.bytes() + place.readBytes;
       hasScript |= place.work.usesAnyKey();
     }
     var kind = hasScript ? Admission.Kind.SCRIPT : Admission.Kind.ORDERED;
@@ -298,7 +306,7 @@ public final class Line extends CommandScope {
       if (!place.isWaiting() || next.size() == MOST_COMMANDS) {
         break;
       }
-      bytes += place.work.bytes();
+      bytes += place.work.bytes() + place.readBytes;
       if (sender.requests.members() > MOST_VOTERS) {
         place.work.keys().forEach(key -> voters.addAll(sender.requests.replicasOf(key)));
       }

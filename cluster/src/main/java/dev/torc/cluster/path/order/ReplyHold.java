@@ -111,8 +111,10 @@ public final class ReplyHold {
    */
   public long expectedOfOrdered(Command command) {
     if (!usesPart(command)) {
-      // No ordered read replaces an assumed size. So only one that returns a string may follow it.
-      return command.access() == Access.WRITE || returnsString(command) ? expected(command) : withKnown(0, command);
+      // Only a read that returns strings replaces an assumed size, so no other one may follow it.
+      return command.access() == Access.WRITE || OrderedSizes.returnsStrings(command)
+          ? expected(command)
+          : withKnown(0, command);
     }
     long offset = offsetOf(command);
     return offset == 0
@@ -128,12 +130,7 @@ public final class ReplyHold {
     }
   }
 
-  private static boolean returnsString(Command command) {
-    return command instanceof DataCommand.Get || command instanceof DataCommand.MGet
-        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump;
-  }
-
-  private static boolean usesPart(Command command) {
+  static boolean usesPart(Command command) {
     return command instanceof StrongCommand.SetBitFields || command instanceof StrongCommand.SetRange
         || command instanceof StrongCommand.Append || command instanceof StrongCommand.Expire
         || command instanceof DataCommand.GetBit || command instanceof DataCommand.GetBitFields

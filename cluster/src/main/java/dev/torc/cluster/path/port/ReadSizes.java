@@ -9,6 +9,9 @@ import dev.torc.protocol.Bytes;
 public interface ReadSizes {
   long expectedBytes(Bytes key);
 
+  /** The same, but 0 for a value that the node has not seen since its start. */
+  long knownBytes(Bytes key);
+
   void onRead(Bytes key, long bytes);
 
   /** The record of a string in segments does not show its size. */

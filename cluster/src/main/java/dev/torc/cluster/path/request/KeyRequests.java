@@ -84,6 +84,10 @@ public final class KeyRequests {
     shell.onSeen(hlc);
   }
 
+  public ReadSizes sizes() {
+    return sizes;
+  }
+
   public KeyEvents events() {
     return events;
   }

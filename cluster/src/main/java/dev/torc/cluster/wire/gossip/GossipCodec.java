@@ -282,6 +282,9 @@ public final class GossipCodec {
       if (out.format() > Format.FIFTH) {
         out.i64(access.policies());
       }
+      if (out.format() > Format.SIXTH) {
+        out.text(access.levels());
+      }
     }
     if (out.format() >= 4) {
       var sentinel = member.ports().sentinel();
@@ -307,7 +310,7 @@ public final class GossipCodec {
       throw new MalformedException("an entry with the flags " + flags);
     }
     return new MemberAccess(key, certificateEndSeconds, (flags & CUT_OFF) != 0, (flags & FOUNDS_ALONE) != 0,
-        in.format() > Format.FIFTH ? in.i64() : 0);
+        in.format() > Format.FIFTH ? in.i64() : 0, in.format() > Format.SIXTH ? in.text() : "");
   }
 
   private static Member member(ByteReader in) {

@@ -75,6 +75,11 @@ public final class SimRequests implements Requests, ReadSizes {
   }
 
   @Override
+  public long knownBytes(Bytes key) {
+    return 0;
+  }
+
+  @Override
   public long expectedBytes(Bytes key) {
     return 0;
   }

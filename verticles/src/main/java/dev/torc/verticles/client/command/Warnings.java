@@ -4,7 +4,9 @@ import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.protocol.acl.UserTable;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.security.Certificates;
 import dev.torc.verticles.security.PeerTls;
 import dev.torc.verticles.time.SystemClock;
@@ -34,6 +36,8 @@ public final class Warnings {
           + String.join(", ", view.withOtherPolicies().stream().map(Member::name).sorted().toList())
           + "; compare KV.POLICY LIST, and give all nodes the same setting");
     }
+    otherLevels(view).ifPresent(warnings::add);
+    twoReplicas(node).ifPresent(warnings::add);
     node.tolerance().warning().ifPresent(warnings::add);
     view.health().unconnected().forEach(member -> warnings.add(view.name(member) + " gossips, but its connections with"
         + " other nodes fail; the logs name the cause, such as a certificate. Otherwise check the firewall for TCP"));
@@ -48,6 +52,25 @@ public final class Warnings {
       }
     }
     return warnings;
+  }
+
+  private static Optional<String> otherLevels(ClusterView view) {
+    var self = view.self();
+    var others = view.ringMembers().stream().filter(it -> it.access().hasOtherLevelsThan(self.access()))
+        .map(it -> it.name() + " has " + it.access().levels()).sorted().toList();
+    return others.isEmpty()
+        ? Optional.empty()
+        : Optional.of("the default levels differ: " + self.name() + " has " + self.access().levels() + ", "
+            + String.join(", ", others) + "; give all nodes the same torc.cluster.read-level and write-level");
+  }
+
+  private static Optional<String> twoReplicas(NodeState node) {
+    var ring = node.view().ring();
+    boolean isStrong = Level.STRONG.equals(node.config().cluster().levels().write());
+    return isStrong && Math.min(ring.mostReplicas(), ring.members().size()) == 2
+        ? Optional.of("each key has 2 replicas, so one dead replica stops its keys; "
+            + (ring.members().size() == 2 ? "add a third node" : "raise N with torc replicas 3"))
+        : Optional.empty();
   }
 
   /** The present troubles: slots without proof, unfit nodes, and commands that merge. */

@@ -1,0 +1,42 @@
+package dev.torc.cluster.path.order;
+
+import dev.torc.cluster.path.port.ReadSizes;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
+
+/**
+ * The sizes of the strings that ordered commands return. The client's node sees no record of such a command, so it
+ * learns them from the replies. With them, large reads wait for memory, and small commands pass them.
+ */
+public final class OrderedSizes {
+  private OrderedSizes() {}
+
+  static boolean returnsStrings(Command command) {
+    return command instanceof DataCommand.Get || command instanceof DataCommand.MGet
+        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump;
+  }
+
+  /** The size of the large values that the command is known to return. */
+  public static long knownBytes(Command command, ReadSizes sizes) {
+    long bytes = 0;
+    if (returnsStrings(command) && !ReplyHold.usesPart(command)) {
+      for (var key : command.keys()) {
+        bytes += sizes.knownBytes(key);
+      }
+    }
+    return bytes;
+  }
+
+  /** The keys of an MGET get equal shares of its reply. */
+  public static void learn(Command command, Bytes reply, ReadSizes sizes) {
+    if (command instanceof DataCommand.Set set) {
+      sizes.onRead(set.key(), set.value().size());
+    } else if (command instanceof DataCommand.GetRange range) {
+      sizes.onRead(range.key(), Math.max(reply.size(), sizes.knownBytes(range.key())));
+    } else if (returnsStrings(command)) {
+      var keys = command.keys();
+      keys.forEach(key -> sizes.onRead(key, reply.size() / keys.size()));
+    }
+  }
+}
