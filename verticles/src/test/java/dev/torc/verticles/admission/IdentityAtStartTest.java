@@ -136,10 +136,10 @@ class IdentityAtStartTest {
 
   @Test
   void theStatusNamesDefaultLevelsThatDifferAndKeysWithTwoReplicas() {
-    nodes.start("a");
+    nodes.start("a", "cluster.replicas=3");
     nodes.await("a serves", () -> nodes.ask("a", "", "SET key value").equals("+OK"));
     assertThat(nodes.ask("a", "", "INFO torc")).doesNotContain("levels differ", "2 replicas");
-    nodes.start("b", JOIN, nodes.seeds("a"), "cluster.write-level=quorum");
+    nodes.start("b", "cluster.replicas=3", JOIN, nodes.seeds("a"), "cluster.write-level=quorum");
     nodes.await("a warns", () -> nodes.ask("a", "", "INFO torc").contains("2 replicas"));
     assertThat(nodes.ask("a", "", "INFO torc")).contains("the default levels differ: a has auto, b has auto and quorum",
         "each key has 2 replicas, so one dead replica stops its keys; add a third node");

@@ -30,7 +30,7 @@ class ClientMemoryTest extends SharedNode {
   static void start() {
     node = OneNode.start(directory, Map.of("client.max-bulk", "1 MiB", "client.input-limit", "8 MiB",
         "client.reply-limit", "4 MiB", "client.output-limit", "8 MiB", "request.timeout", "1 minute",
-        "engine.memtable", "64 MiB", "engine.queue-limit", "16 MiB"));
+        "engine.memtable", "64 MiB", "engine.queue-limit", "16 MiB", "engine.fsync", "everysec"));
     try (var first = node.connect()) {
       IntStream.range(0, 10).forEach(i -> assertThat(first.ask("SET large" + i + " " + HALF)).isEqualTo("+OK"));
       assertThat(first.ask("RPUSH list" + words("", 1_000))).isEqualTo(":1000");
@@ -56,6 +56,7 @@ class ClientMemoryTest extends SharedNode {
   void aPipelinedWaitHoldsNoWritesBeyondTheirBudget() {
     var write = "MSET"
         + IntStream.range(0, 400).mapToObj(i -> " " + "k".repeat(1_000) + i + " v").collect(Collectors.joining());
+    client.ask("KV.LEVEL WRITE sloppy");
     IntStream.range(0, 4).forEach(i -> assertThat(client.ask(write)).isEqualTo("+OK"));
 
     assertThat(client.askAll(write, "WAITAOF 1 0 0")).containsExactly("+OK", "[:0, :0]");

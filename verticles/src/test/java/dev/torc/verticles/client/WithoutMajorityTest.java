@@ -16,7 +16,8 @@ class WithoutMajorityTest {
   void eachCommandOfAPipelineTakesThePathThatIsLeftForIt(@TempDir Path directory) {
     try (var nodes = new Nodes(directory)) {
       var names = List.of("a", "b", "c");
-      names.forEach(name -> nodes.start(name, "cluster.expect=3", "cluster.replicas=3", nodes.seeds("a", "b")));
+      names.forEach(name -> nodes.start(name, "cluster.expect=3", "cluster.replicas=3", "cluster.read-level=sloppy",
+          "cluster.write-level=sloppy", nodes.seeds("a", "b")));
       nodes.await("the cluster has formed", () -> nodes.ask("a", "", "INCR n").equals(":1"));
       nodes.await("the policy is set", () -> nodes.ask("a", "", "KV.POLICY SET two: N 2").equals("+OK"));
       nodes.await("the policy has spread", () -> !nodes.ask("b", "", "KV.POLICY GET two:").equals("nil"));

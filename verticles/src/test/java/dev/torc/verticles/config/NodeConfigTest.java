@@ -3,8 +3,8 @@ package dev.torc.verticles.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.engine.config.WriteSync;
-import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.memory.HeapPlan;
@@ -33,11 +33,11 @@ class NodeConfigTest {
     assertThat(config.announceHost()).isEmpty();
     assertThat(config.peer().port()).isEqualTo(17_001);
     assertThat(config.httpPort()).isEqualTo(8_001);
-    assertThat(config.cluster().readLevel()).isEqualTo(Level.SLOPPY);
+    assertThat(config.cluster().levels()).isEqualTo(DefaultLevels.AUTO);
     assertThat(config.cluster().crossSlot()).isTrue();
     assertThat(config.engine().blockCacheBytes()).isEqualTo(256L << 20);
     assertThat(config.engine().hotRecordsBytes()).isEqualTo(MACHINE.heapBytes() / 8);
-    assertThat(config.engine().fsync()).isEqualTo(WriteSync.EVERYSEC);
+    assertThat(config.engine().fsync()).isEqualTo(WriteSync.ALWAYS);
     assertThat(config.hint().maxBytes()).isEqualTo(HintSettings.AUTO);
     assertThat(config.loops()).isEqualTo(new LoopSettings(1, Transport.AUTO));
   }
@@ -129,11 +129,11 @@ class NodeConfigTest {
       "cluster.seeds     | a:60000  | host:port with the client port below 55536, or host:port@peerPort",
       "cluster.replicas  | 17       | 1 to 16",
       "cluster.read-level | 4 | "
-          + "one, quorum, all, sloppy, local_quorum, each_quorum, strong, or 1 to 3 (torc.cluster.replicas)",
+          + "auto, one, quorum, all, sloppy, local_quorum, each_quorum, strong, or 1 to 3 (torc.cluster.replicas)",
       "cluster.read-level | any | "
-          + "one, quorum, all, sloppy, local_quorum, each_quorum, strong, or 1 to 3 (torc.cluster.replicas)",
+          + "auto, one, quorum, all, sloppy, local_quorum, each_quorum, strong, or 1 to 3 (torc.cluster.replicas)",
       "cluster.write-level | most | "
-          + "any, one, quorum, all, sloppy, local_quorum, each_quorum, strong, or 1 to 3 (torc.cluster.replicas)",
+          + "auto, any, one, quorum, all, sloppy, local_quorum, each_quorum, strong, or 1 to 3 (torc.cluster.replicas)",
       "cluster.cross-slot | perhaps | yes or no",
       "request.timeout   | 1 ms     | 10 ms to 10 min",
       "request.max-timeout | 1 s    | 2 s to 10 min",

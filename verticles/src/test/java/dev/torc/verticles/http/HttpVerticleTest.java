@@ -58,7 +58,7 @@ class HttpVerticleTest {
         awaitHealth(other, "ready");
         awaitHealth(node, "ready");
       }
-      assertThat(awaitHealth(node, "reads fail: read level sloppy needs 2").statusCode()).isEqualTo(503);
+      assertThat(awaitHealth(node, "reads fail: read level quorum needs 2").statusCode()).isEqualTo(503);
     }
   }
 

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class KvCommandsTest extends SharedNode {
   private static final Pattern CONTEXT = Pattern.compile("'context', '([A-Za-z0-9_-]*)'");
@@ -193,11 +196,15 @@ class KvCommandsTest extends SharedNode {
   }
 
   @Test
-  void aReadOnlyConnectionReadsAtOneUnlessItHasALevelOfItsOwn() {
-    assertThat(client.askAll("READONLY", "KV.GET a").toString()).contains("'level', 'one'");
-    assertThat(client.askAll("KV.LEVEL READ all", "KV.GET a").toString()).contains("'level', 'all'");
-    assertThat(client.askAll("KV.LEVEL READ default", "READWRITE", "KV.GET a").toString())
-        .contains("'level', 'sloppy'");
+  void aReadOnlyConnectionReadsAtOneOnlyIfReplicasAreAnnouncedAndItHasNoLevelOfItsOwn(@TempDir Path data) {
+    assertThat(client.askAll("READONLY", "KV.GET a").toString()).contains("'level', 'sloppy'");
+    try (var announcing = OneNode.start(data, Map.of("cluster.announce-replicas", "yes"));
+        var reader = announcing.connect()) {
+      assertThat(reader.askAll("READONLY", "KV.GET a").toString()).contains("'level', 'one'");
+      assertThat(reader.askAll("KV.LEVEL READ all", "KV.GET a").toString()).contains("'level', 'all'");
+      assertThat(reader.askAll("KV.LEVEL READ default", "READWRITE", "KV.GET a").toString())
+          .contains("'level', 'sloppy'");
+    }
   }
 
   @Test

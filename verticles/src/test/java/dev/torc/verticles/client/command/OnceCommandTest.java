@@ -112,7 +112,7 @@ class OnceCommandTest extends SharedNode {
   @ParameterizedTest
   @ValueSource(strings = {"SET u v", "SETEX u 100 v", "MSET u v", "KV.SET u v LEVEL ONE", "KV.DEL u"})
   void aPlainWriteStaysPlainAndIsRefusedAfterItsTime(String write) {
-    client.ask("SET u before");
+    client.askAll("KV.LEVEL READ sloppy WRITE sloppy", "SET u before");
     long ordered = node.state().events().of(Effect.Event.STRONG);
 
     assertThat(client.ask(once("a", 1, "UNTIL 1 " + write))).startsWith("-BUSY the time that UNTIL names has passed");

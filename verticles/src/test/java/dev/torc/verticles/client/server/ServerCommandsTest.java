@@ -21,8 +21,8 @@ class ServerCommandsTest extends SharedNode {
   @Test
   void infoSaysThatReadsFoundSiblings() {
     try (var fresh = OneNode.start(directory.resolve("fresh")); var other = fresh.connect()) {
-      other.askAll("KV.SET cart milk CONTEXT  LEVEL QUORUM", "KV.SET cart bread CONTEXT  LEVEL QUORUM", "GET cart",
-          "GET other");
+      other.askAll("KV.LEVEL READ quorum", "KV.SET cart milk CONTEXT  LEVEL QUORUM",
+          "KV.SET cart bread CONTEXT  LEVEL QUORUM", "GET cart", "GET other");
       assertThat(other.ask("INFO consistency")).contains("# Consistency").contains("\r\nsiblings:1\r\n");
     }
   }
