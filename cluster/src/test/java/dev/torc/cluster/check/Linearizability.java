@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * Checks whether a history is linearizable (Herlihy and Wing, Linearizability, 1990). It is if some order of its calls
- * explains every answer. In this order, a call that ended before another one began must come first.
+ * explains every answer. In this order, a call that ended before another one began must come first. So must the
+ * {@link Model#predecessors} of a call.
  *
  * <p>
  * The algorithm is that of Wing and Gong with Lowe's memoisation (Testing for Linearizability, 2017). It places one of

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * What an object does if it is called by one client at a time. States and inputs are compared by {@code equals}. The
- * default methods are hints that shorten the search. They do not change its verdicts.
+ * What an object does if it is called by one client at a time. States and inputs are compared by {@code equals}. Except
+ * for {@link #predecessors}, the default methods are hints that shorten the search. They do not change its verdicts.
  *
  * @param <S> the states of the object, immutable
  * @param <I> the inputs of its calls
@@ -21,6 +21,14 @@ public interface Model<S, I, O> {
    * outcome is not known, and any output is possible.
    */
   Optional<S> step(S state, I input, Optional<O> output);
+
+  /**
+   * The inputs of calls that take effect before this one although they may overlap it, such as the earlier commands of
+   * a pipeline. Each belongs to one call. Those without a known outcome bind nothing.
+   */
+  default List<I> predecessors(I input) {
+    return List.of();
+  }
 
   /** Whether a call with this output leaves every state as it was, as a read does. */
   default boolean changesNothing(I input, O output) {

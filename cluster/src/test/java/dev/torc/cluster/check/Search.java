@@ -4,9 +4,11 @@ import dev.torc.cluster.check.Verdict.DeadEnd;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * One round of the search that {@link Linearizability} describes. It goes depth first over the known calls, and keeps
@@ -60,6 +62,9 @@ final class Search<S, I, O> {
   private final List<Call<I, O>> unknown;
   /** For each unknown call the previous one that no answer can distinguish from it, or -1. */
   private final int[] twins;
+  /** For each known and each unknown call, the known calls that must be placed before it. */
+  private final int[][] beforeKnown;
+  private final int[][] beforeUnknown;
   private final Needs<S> needs;
   private final Timeline timeline;
   private final Configurations<S> configurations;
@@ -81,6 +86,8 @@ final class Search<S, I, O> {
     known = calls.stream().filter(Call::isKnown).toList();
     unknown = calls.stream().filter(call -> !call.isKnown()).toList();
     twins = twins(unknown, model.looks(calls));
+    beforeKnown = predecessors(known);
+    beforeUnknown = predecessors(unknown);
     needs = new Needs<>(model, known, unknown);
     timeline = new Timeline(known, unknown);
     configurations = new Configurations<>(budget);
@@ -94,6 +101,22 @@ final class Search<S, I, O> {
       twins[i] = earlier == null ? -1 : earlier;
     }
     return twins;
+  }
+
+  private int[][] predecessors(List<Call<I, O>> calls) {
+    var indexes = new IdentityHashMap<I, Integer>();
+    IntStream.range(0, known.size()).forEach(call -> indexes.put(known.get(call).input(), call));
+    return calls.stream().map(call -> model.predecessors(call.input()).stream().filter(indexes::containsKey)
+        .mapToInt(indexes::get).toArray()).toArray(int[][]::new);
+  }
+
+  private boolean arePlaced(int[] calls) {
+    for (int call : calls) {
+      if (!placed.get(call)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   Result run() {
@@ -146,6 +169,9 @@ final class Search<S, I, O> {
     while (node.next != Timeline.NONE) {
       int call = node.next;
       node.next = timeline.after(call);
+      if (!arePlaced(beforeKnown[call])) {
+        continue;
+      }
       var after = step(node.variant().state(), known.get(call));
       if (after.isPresent() && place(call, node.variant(), after.get())) {
         return true;
@@ -157,7 +183,7 @@ final class Search<S, I, O> {
   private int changesNothingNow(S state) {
     for (int call = timeline.first(); call != Timeline.NONE; call = timeline.after(call)) {
       var candidate = known.get(call);
-      if (model.changesNothing(candidate.input(), candidate.output().orElseThrow())
+      if (arePlaced(beforeKnown[call]) && model.changesNothing(candidate.input(), candidate.output().orElseThrow())
           && step(state, candidate).isPresent()) {
         return call;
       }
@@ -207,7 +233,8 @@ final class Search<S, I, O> {
     int end = isLongest && isCutOff ? 0 : timeline.unknownNow();
     int first = Math.max(0, end - latest);
     for (int call = first; call < end; call++) {
-      if (variant.used().has(call) || twins[call] >= first && !variant.used().has(twins[call])) {
+      if (variant.used().has(call) || twins[call] >= first && !variant.used().has(twins[call])
+          || !arePlaced(beforeUnknown[call])) {
         continue;
       }
       var after = step(variant.state(), unknown.get(call));

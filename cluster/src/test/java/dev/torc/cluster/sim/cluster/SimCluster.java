@@ -60,6 +60,7 @@ public final class SimCluster {
   private final BitSet slotsWithKeys = new BitSet();
   private final Map<List<?>, SlotTable> targets = new LinkedHashMap<>();
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
+  private DefaultLevels defaultLevels = DefaultLevels.of(Level.SLOPPY, Level.SLOPPY);
   private PolicyTable policies = SimConnection.POLICIES;
   private ReplicaCounts counts = ReplicaCounts.UNIFORM;
   private Consumer<StoreStep> watchers = step -> {};
@@ -143,8 +144,12 @@ public final class SimCluster {
   }
 
   Requirements requirements() {
-    return new Requirements(DefaultLevels.of(Level.SLOPPY, Level.SLOPPY), mutant().config().maxTimeoutMillis(),
-        this::policies);
+    return new Requirements(defaultLevels, mutant().config().maxTimeoutMillis(), this::policies);
+  }
+
+  /** In place of SLOPPY. No node has started yet. */
+  public void useDefaultLevels(DefaultLevels levels) {
+    defaultLevels = levels;
   }
 
   /** No node has started yet. */
@@ -165,6 +170,11 @@ public final class SimCluster {
   /** Whether the owners of slots change during the run. */
   public boolean moves() {
     return moves;
+  }
+
+  /** Whether the slot has got other owners since the start. */
+  public boolean hasMoved(int slot) {
+    return ring.since(slot) > founded.since().of(slot);
   }
 
   /** Only these slots have keys. */

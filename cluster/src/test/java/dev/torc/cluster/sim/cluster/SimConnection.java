@@ -12,6 +12,7 @@ import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.PopReceipts;
+import dev.torc.cluster.path.order.SlotOrder;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.CommandScope;
@@ -47,6 +48,7 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The connection of a client to a node that is up. Its commands take the real path: parser, choice, order of the
@@ -74,6 +76,7 @@ public final class SimConnection implements Caller {
   private final SimWaiters waiters;
   private ConnectionTerms terms;
   private boolean hasHungUp;
+  private boolean isAtClusterPort;
 
   SimConnection(SimNode node, long line) {
     this.node = node;
@@ -110,6 +113,11 @@ public final class SimConnection implements Caller {
 
   public SimConnection at(Optional<Level> read, Optional<Level> write) {
     terms = terms.withLevels(read, write);
+    return this;
+  }
+
+  public SimConnection atClusterPort() {
+    isAtClusterPort = true;
     return this;
   }
 
@@ -151,8 +159,8 @@ public final class SimConnection implements Caller {
     if (command instanceof Command.Refused refused) {
       cluster.kernel().after(0, () -> reply.accept(new SimReply("-" + refused.error())));
     } else {
-      new Running(SimPrograms.text(new Program.Words(sent)), SimPrograms.step(words), command, by, result -> {}, reply)
-          .submit(CommandTable.find(words));
+      new Running(SimPrograms.text(new Program.Words(sent)), SimPrograms.step(words), command,
+          SlotOrder.terms(command, this, by), result -> {}, reply).submit(CommandTable.find(words));
     }
   }
 
@@ -175,7 +183,11 @@ public final class SimConnection implements Caller {
    */
   public void send(Program.Work program, Consumer<ProgramResult> result, Consumer<SimReply> reply) {
     var script = SimPrograms.words("EVAL any 0");
-    new Running(SimPrograms.text(program), program, PARSER.parse(script), terms, result, reply)
+    var declared = SimPrograms.keys(program).toList();
+    var onItsKeys = PARSER.parse(
+        Stream.concat(SimPrograms.words("EVAL any " + declared.size()).stream(), declared.stream()).toList());
+    new Running(SimPrograms.text(program), program, PARSER.parse(script), SlotOrder.terms(onItsKeys, this, terms),
+        result, reply)
         .submit(CommandTable.find(script));
   }
 
@@ -224,6 +236,9 @@ public final class SimConnection implements Caller {
     public boolean mayJoin() {
       return path.mayJoin();
     }
+
+    @Override
+    public boolean isWithinSlot() { return by.slot() != ConnectionTerms.ALL_SLOTS; }
 
     @Override
     public void start(boolean asOrdered) {
@@ -318,7 +333,7 @@ public final class SimConnection implements Caller {
   }
 
   @Override
-  public boolean isClusterClient() { return false; }
+  public boolean isClusterClient() { return isAtClusterPort; }
 
   @Override
   public boolean isAbandoned() { return false; }

@@ -23,6 +23,7 @@ import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,8 +55,15 @@ public final class SimPrograms {
       end
       """;
   /** A script whose name begins with {@code show} only reads. The keys in its arguments are undeclared. */
-  private static final Map<String, Script> SCRIPTS = compiled(
+  private static final Map<String, String> TEXTS = byName(
       "show", SHOW + "local all = {} for i, key in ipairs(KEYS) do all[i] = show(key) end return all",
+      "showData", SHOW + """
+          local all = {}
+          for i, key in ipairs(KEYS) do
+            all[i] = redis.call('TYPE', key).ok ~= 'stream' and show(key)
+              or {redis.call('XRANGE', key, '-', '+'), redis.pcall('XPENDING', key, 'g')[4] or 0}
+          end
+          return all""",
       "showUndeclared", SHOW + "return {show(KEYS[1]), show(ARGV[1]), show(ARGV[2])}",
       "follow", """
           local number = redis.call('INCR', KEYS[1])
@@ -82,6 +90,9 @@ public final class SimPrograms {
       "trimAndFail", "redis.call('LTRIM', KEYS[1], 0, 0) return redis.call('NO-SUCH-COMMAND')",
       "expire",
       "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
+  private static final Map<String, Script> SCRIPTS = TEXTS.keySet().stream()
+      .collect(Collectors.toMap(name -> name, name -> Script.compile(Bytes.of(TEXTS.get(name)))));
+
   private static final ProgramRunner RUNNER = runner(LIMITS);
   private static final ProgramRunner OF_SMALL_BATCHES = runner(LIMITS.withElements(3));
   private static final ProgramHost HOST = new Host(Segmentation.NEVER);
@@ -114,12 +125,22 @@ public final class SimPrograms {
     return new ProgramRunner(new ProgramLimits(1 << 10, limits, 64 << 20, 1_000, 1_000));
   }
 
-  private static Map<String, Script> compiled(String... namesAndTexts) {
-    var scripts = new TreeMap<String, Script>();
+  private static Map<String, String> byName(String... namesAndTexts) {
+    var texts = new TreeMap<String, String>();
     for (int i = 0; i < namesAndTexts.length; i += 2) {
-      scripts.put(namesAndTexts[i], Script.compile(Bytes.of(namesAndTexts[i + 1])));
+      texts.put(namesAndTexts[i], namesAndTexts[i + 1]);
     }
-    return scripts;
+    return texts;
+  }
+
+  /** The words of a line for a real node, where a script needs its text. */
+  public static List<String> realWords(String line) {
+    var words = new ArrayList<>(List.of(line.split(" ")));
+    if (step(line) instanceof Program.Call call) {
+      words.set(0, call.isReadOnly() ? "EVAL_RO" : "EVAL");
+      words.set(1, TEXTS.get(call.sha1()));
+    }
+    return words;
   }
 
   /** A pipeline of these commands. */
@@ -155,7 +176,8 @@ public final class SimPrograms {
         words.subList(arguments, words.size()));
   }
 
-  static Stream<Bytes> keys(Program.Work work) {
+  /** The declared keys. */
+  public static Stream<Bytes> keys(Program.Work work) {
     return switch (work) {
       case Program.Words it ->
         CommandTable.find(it.words()).keyUses(it.words()).stream().map(use -> it.words().get(use.at()));

@@ -87,6 +87,19 @@ public final class FaultPlan {
     links.cutOneWayThroughout();
   }
 
+  /** Whatever the settings allow: a kill, a power cut of all nodes at once, a partition, and a node with slow links. */
+  public void addEachKindOnce() {
+    long active = config.activeMillis();
+    stop(random.nextLong(1, active), anyNode(), false);
+    long cutAt = random.nextLong(active / 4, active);
+    IntStream.range(0, config.nodes())
+        .forEach(node -> add(cutAt, new Fault.Stop(node, true, Fault.NextDisk.SAME, random.between(10, 400))));
+    if (config.nodes() > 1) {
+      links.partition(random.nextLong(1, active));
+      add(random.nextLong(1, active / 2), new Fault.Detour(anyNode(), random.between(20, 300), active / 4));
+    }
+  }
+
   /** No fault begins after the active time. */
   private void add(long at, Fault fault) {
     if (at < config.activeMillis()) {

@@ -7,6 +7,7 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.topology.TopologyChange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,6 +18,7 @@ public final class Nemesis {
   private final SimCluster cluster;
   private final SimKernel kernel;
   private final SimNetwork network;
+  private final List<Fault> performed = new ArrayList<>();
 
   private Nemesis(SimCluster cluster) {
     this.cluster = cluster;
@@ -25,7 +27,7 @@ public final class Nemesis {
   }
 
   /** Must be called when the nodes have started, and no time has passed. */
-  public static void perform(List<FaultPlan.Entry> plan, SimCluster cluster) {
+  public static Nemesis perform(List<FaultPlan.Entry> plan, SimCluster cluster) {
     var nemesis = new Nemesis(cluster);
     for (var entry : plan) {
       if (entry.atMillis() == 0) {
@@ -34,10 +36,19 @@ public final class Nemesis {
         cluster.kernel().after(entry.atMillis(), () -> nemesis.begin(entry.fault()));
       }
     }
+    return nemesis;
+  }
+
+  /** The faults that have begun so far. A node that is down cannot stop. */
+  public List<Fault> performed() {
+    return performed;
   }
 
   private void begin(Fault fault) {
     kernel.trace(() -> "FAULT " + fault);
+    if (!(fault instanceof Fault.Stop stop) || cluster.node(stop.node()).isUp()) {
+      performed.add(fault);
+    }
     switch (fault) {
       case Fault.Stop stop -> ifUp(stop.node(), node -> stop(node, stop));
       case Fault.DiskErrors(int node, long millis) -> {

@@ -43,6 +43,8 @@ public enum Invariant {
    * one request at a time, in the order of real time.
    */
   COMMANDS_ARE_SERIALIZABLE,
+  /** With the default settings, all replies are those of one Redis server that loses no write. */
+  IS_ONE_SERVER,
   /** The pipelines of a client that is alone on its keys get the replies of one server, whatever their paths are. */
   PIPELINES_KEEP_THEIR_ORDER,
   /** Each item of a list reaches at most one blocked client, and none is lost without an error. */

@@ -6,6 +6,7 @@ import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.version.SiblingLimits;
 import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
 
 /**
  * The settings of a run, which the seed chooses. Most seeds allow one or two kinds of faults, some allow all, and some
@@ -101,6 +102,20 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
     boolean losesDisks = random.nextInt(3) > 0 && config.powerCuts;
     boolean farJumps = config.clockJumps && random.nextInt(2) == 0;
     return config.with(losesDisks && !farJumps, farJumps, random.nextInt(8) == 0 ? LONG_MILLIS : ACTIVE_MILLIS);
+  }
+
+  /**
+   * Settings under which most requests that need a majority succeed. Few kinds of faults occur, and none of them is a
+   * lost disk or a clock beyond its limit.
+   */
+  public static SimConfig mild(long seed, int nodes, Sync sync) {
+    var random = new SplittableRandom(seed);
+    BooleanSupplier some = () -> random.nextInt(5) == 0;
+    BooleanSupplier ofLinks = () -> nodes > 1 && some.getAsBoolean();
+    return new SimConfig(nodes, 3, sync, some.getAsBoolean() ? 0.02 : 0, random.nextInt(2) * 0.1,
+        some.getAsBoolean() ? 0.005 : 0, some.getAsBoolean(), some.getAsBoolean(), some.getAsBoolean(),
+        ofLinks.getAsBoolean(), some.getAsBoolean(), true, 0, 0, 1, 1, ofLinks.getAsBoolean(), ofLinks.getAsBoolean(),
+        random.nextBoolean() ? 400 : 1_500, false, false, false, ACTIVE_MILLIS, true);
   }
 
   /**

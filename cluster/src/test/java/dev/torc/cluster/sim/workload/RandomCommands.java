@@ -94,6 +94,11 @@ public final class RandomCommands {
     return kinds.chars().mapToObj(Character::toString).flatMap(kind -> Stream.of(kind + 0, kind + 1)).toList();
   }
 
+  /** Those that fit its kinds, for {@link #filled}. */
+  public List<String> forms() {
+    return forms;
+  }
+
   public String next() {
     return filled(forms.get(random.nextInt(forms.size())));
   }

@@ -18,13 +18,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** One Redis server: the interpreter on a keyspace in memory. Outputs are as {@link SimPrograms#text} writes them. */
-final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel.Op, String> {
+public final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel.Op, String> {
   static final String NO_STRING = "nil";
   private static final Pattern KEY = Pattern
       .compile("\\b[" + RandomCommands.ALL_KINDS + RandomCommands.FURTHER_KINDS + "][01]\\b");
 
   /** A key with its elements in their order. The names of items and the numbers of fields are left out. */
-  record Held(Root root, List<KeyElement> elements) {
+  public record Held(Root root, List<KeyElement> elements) {
     @Override
     public String toString() {
       return root.type() + " " + root.value() + elements.stream()
@@ -33,7 +33,10 @@ final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel
     }
   }
 
-  sealed interface Op {}
+  /** The replies of programs, and the state after them. */
+  public record Ran(String output, Map<String, Held> state) {}
+
+  public sealed interface Op {}
 
   /**
    * @param text the programs for a reader
@@ -80,17 +83,20 @@ final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel
     return held == null || held.root.type() != ValueType.STRING ? NO_STRING : held.root.value().text();
   }
 
-  /** Only the keys that the programs name are loaded. */
   private static Optional<Map<String, Held>> run(Map<String, Held> state, Ordered op, String output) {
     var named = KEY.matcher(op.text).results().map(it -> it.group()).distinct().toList();
+    var ran = run(state, named, op.programs, op.nowMillis);
+    return Optional.of(ran.state).filter(next -> ran.output.equals(output));
+  }
+
+  /** @param named all keys that the programs may use. Only these are loaded */
+  public static Ran run(Map<String, Held> state, List<String> named, List<Program> programs, long nowMillis) {
     var keyspace = new MemoryKeyspace();
     named.stream().filter(state::containsKey).forEach(key -> load(name(key), state.get(key), keyspace));
-    if (!SimPrograms.text(SimPrograms.run(op.programs, keyspace, op.nowMillis)).equals(output)) {
-      return Optional.empty();
-    }
+    var output = SimPrograms.text(SimPrograms.run(programs, keyspace, nowMillis));
     var next = new TreeMap<>(state);
     named.forEach(key -> next.compute(key, (same, before) -> held(name(key), keyspace)));
-    return Optional.of(next);
+    return new Ran(output, next);
   }
 
   private static KeyName name(String key) {
