@@ -242,6 +242,8 @@ launch() {
       read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
       node_memory "$@"
       size_java "$memory"
+      # All that a node writes is private to its user, also outside of its data directory.
+      umask 077
       exec "$java" "${sizes[@]}" "@$options" ${share[@]+"${share[@]}"} "${self_options[@]}" ${extra[@]+"${extra[@]}"} \
         -jar "$jar" "$@"
       ;;

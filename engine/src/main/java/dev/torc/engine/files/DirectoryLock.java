@@ -34,13 +34,13 @@ public final class DirectoryLock implements AutoCloseable {
   }
 
   /**
-   * Creates the directory if it is missing.
+   * Creates the directory if it is missing, and makes it private to its user.
    *
    * @throws DirectoryInUseException if this process or another one holds the lock
    */
   public static synchronized DirectoryLock take(Path directory) {
     try {
-      Files.createDirectories(directory);
+      PrivateDirectory.make(directory);
       var file = directory.resolve(FILE);
       var identity = identity(file);
       var channel = HELD.contains(identity) ? null : lock(file);
