@@ -55,7 +55,7 @@ class FormatFourDataTest {
     assertIsWhole(data, client -> {});
   }
 
-  private static void assertIsWhole(Path data, Consumer<RespClient> more) throws InterruptedException {
+  static void assertIsWhole(Path data, Consumer<RespClient> more) throws InterruptedException {
     FormatTwoDataTest.assertIsWhole(data, client -> {
       more.accept(client);
       FormatThreeDataTest.assertHasStreamAndField(client);

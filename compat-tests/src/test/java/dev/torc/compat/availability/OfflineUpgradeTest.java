@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
@@ -146,9 +147,10 @@ class OfflineUpgradeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {Format.THIRD, Format.FOURTH})
+  @ValueSource(ints = {Format.THIRD, Format.FOURTH, Format.FIFTH})
   void aClusterOfALaterFormatRefusesNewNodesAndIsUpgradedAsAWhole(int format) {
-    var former = FormerRelease.of(format == Format.THIRD ? FormerRelease.FORMAT_3 : FormerRelease.FORMAT_4);
+    var former = FormerRelease
+        .of(List.of(FormerRelease.FORMAT_3, FormerRelease.FORMAT_4, FormerRelease.FORMAT_5).get(format - Format.THIRD));
     try (nodes) {
       startThree(former::start);
       write();
