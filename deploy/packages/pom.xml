@@ -74,7 +74,7 @@
                 <copy todir="${home}/conf">
                   <fileset dir=".." includes="torc.conf,jvm.options"/>
                 </copy>
-                <replaceregexp file="${home}/conf/torc.conf" match="# protected-mode = no" replace="protected-mode = yes"/>
+                <replaceregexp file="${home}/conf/torc.conf" match="# protected-mode = yes" replace="protected-mode = yes"/>
                 <copy todir="${home}/bin" file="src/torc"/>
                 <chmod file="${home}/bin/torc" perm="755"/>
                 <copy todir="${home}/completion" file="src/_torc"/>

@@ -33,10 +33,10 @@ import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.server.TimeReports;
-import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.console.KeyLookup;
 import dev.torc.verticles.console.NodeFigures;
 import dev.torc.verticles.gossip.ClusterView;
+import dev.torc.verticles.gossip.Strangers;
 import dev.torc.verticles.http.ReadProbe;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.LoopBacklog;
@@ -124,7 +124,9 @@ final class LoopVerticle extends VerticleBase {
     var pulse = new Pulse(turn::every, this::onPulse, machines::isBusy);
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
-        address -> node.clients().isProtected() && !Loopback.has(address));
+        socket -> node.clients().isProtected() && !config.machine().has(socket.remoteAddress(), socket.localAddress()));
+    var strangers = new Strangers(node.shared(), node.clients()::isProtected);
+    peerServer.demandKeyFrom(address -> strangers.has(vertx, address));
     peerServer.onClaim(listener::onClaim);
     peerServer.refuseLinksWhile(node.engine()::isInDoubt);
     var admission = new Admission(turn, config.request().maxInFlight(), config.request().timeoutMillis(),

@@ -39,6 +39,7 @@ import dev.torc.verticles.gossip.GossipSocket;
 import dev.torc.verticles.gossip.GossipVerticle;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.StateFetch;
+import dev.torc.verticles.gossip.Strangers;
 import dev.torc.verticles.gossip.Topologies;
 import dev.torc.verticles.http.HttpVerticle;
 import dev.torc.verticles.loop.LoopRelay;
@@ -228,7 +229,8 @@ public final class TorcNode {
         runId(random));
     LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
         config.data().toAbsolutePath());
-    var keeping = new KeyKeeping(key, new PeerCall(config.peer(), key), config.cluster().name(), clients::isProtected);
+    var keeping = new KeyKeeping(key, new PeerCall(config.peer(), key), config.cluster().name(),
+        () -> clients.isProtected() && config.machine().isExposed());
     keeping.review(gossiper.self(), gossiper.members(), saved.users(), member -> false);
     return new Opened(state, gossiper, files, saved, !persisted.isEmpty(), !gossiper.formed(), keeping);
   }
@@ -265,7 +267,8 @@ public final class TorcNode {
     gossip = new GossipVerticle(opened.gossiper, state.shared(), socket,
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
-            config.cluster().replicas(), config.cluster().levels(),
+            new Strangers(state.shared(), state.clients()::isProtected), config.cluster().replicas(),
+            config.cluster().levels(),
             config.cluster().expect() == 1 && !config.topology().join(), this::load,
             fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));

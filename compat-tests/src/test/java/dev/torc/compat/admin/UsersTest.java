@@ -237,7 +237,7 @@ class UsersTest {
   @Test
   void protectedModeRefusesOtherMachinesUntilThereIsAPassword() {
     try (var network = Network.of(1);
-        var node = Cluster.start("protected", 1, "protected-mode=yes", "bind=0.0.0.0", "announce.host=127.0.0.1")) {
+        var node = Cluster.start("protected", 1, "bind=0.0.0.0", "announce.host=127.0.0.1")) {
       try (var remote = RespSocket.connect(network.ownAddress(), node.port(0))) {
         assertThat(remote.readError()).startsWith("DENIED Torc is running in protected mode");
         assertThat(remote.isClosedByServer()).isTrue();

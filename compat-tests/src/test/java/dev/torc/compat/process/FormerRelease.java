@@ -145,8 +145,13 @@ public final class FormerRelease {
 
   /** @param options further options of Java */
   public Process start(List<String> options, Path output, String... arguments) {
-    var line = new ArrayList<>(List.of(java("java"), "@" + HOME.resolve("deploy/jvm.options"),
-        "-XX:TieredStopAtLevel=1"));
+    return start(List.of(), options, output, arguments);
+  }
+
+  /** @param prefix the beginning of the command line */
+  Process start(List<String> prefix, List<String> options, Path output, String... arguments) {
+    var line = new ArrayList<>(prefix);
+    line.addAll(List.of(java("java"), "@" + HOME.resolve("deploy/jvm.options"), "-XX:TieredStopAtLevel=1"));
     line.addAll(Stream.of(Torc.cores().split(" ")).filter(option -> !option.isEmpty()).toList());
     line.addAll(options);
     line.addAll(List.of("-cp", classPath, mainClass));

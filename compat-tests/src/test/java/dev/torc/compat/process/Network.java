@@ -146,6 +146,15 @@ public final class Network implements AutoCloseable {
     return List.of("ip", "netns", "exec", space(host));
   }
 
+  /** Starts this build on a host. */
+  public SingleNodes.Launcher launcher(int host) {
+    return (output, words) -> Torc.start(on(host), Map.of(), output, words);
+  }
+
+  public SingleNodes.Launcher launcher(int host, FormerRelease release) {
+    return (output, words) -> release.start(on(host), List.of(), output, words);
+  }
+
   /** Isolates one host from the others in both directions. This process still reaches all of them. */
   public void isolate(int host) {
     var others = IntStream.range(0, hosts).filter(other -> other != host).boxed().toList();

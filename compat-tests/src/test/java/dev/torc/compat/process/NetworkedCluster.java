@@ -82,7 +82,7 @@ public final class NetworkedCluster implements AutoCloseable {
         .collect(Collectors.joining(","));
     var line = new ArrayList<>(List.of("server", "--name", name, "--bind", network.address(node), "--port",
         Integer.toString(PORT), "--seeds", seeds, "--expect", Integer.toString(nodes), "--data",
-        data.resolve(name).toString()));
+        data.resolve(name).toString(), "--set", "protected-mode=no"));
     Stream.concat(settings.stream(), with.settings().stream())
         .forEach(setting -> line.addAll(List.of("--set", setting)));
     try {

@@ -38,7 +38,10 @@ public final class KeyKeeping {
   private final BooleanSupplier isProtected;
   private long nextOfferMillis = Long.MIN_VALUE;
 
-  /** @param cluster the cluster's name */
+  /**
+   * @param cluster the cluster's name
+   * @param isProtected whether the protected mode is on, and other machines may reach this node
+   */
   public KeyKeeping(ClusterKey key, PeerCall call, String cluster, BooleanSupplier isProtected) {
     this.key = key;
     this.call = call;

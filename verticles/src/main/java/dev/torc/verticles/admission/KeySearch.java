@@ -18,7 +18,6 @@ import dev.torc.verticles.security.Handshake.Purpose;
 import dev.torc.verticles.security.PeerTls;
 import dev.torc.verticles.security.RefusalLog;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -31,8 +30,9 @@ import org.slf4j.LoggerFactory;
  * administrator. All methods block.
  *
  * <p>
- * A new node with a password, a secret or the protected mode demands a key from its start. Without a secret, each
- * founder draws a provisional key. At each login both founders keep the lower one, so all come to the same key.
+ * A new node demands a key from its start if it has a password or a secret, or if the protected mode has other machines
+ * to refuse. Without a secret, each founder draws a provisional key. At each login both founders keep the lower one, so
+ * all come to the same key.
  *
  * <p>
  * A running cluster may not demand a key yet, such as one with nodes of format 2. If a seed answers as a member of such
@@ -76,7 +76,7 @@ public final class KeySearch {
 
   /** Whether the configuration alone makes a cluster demand its key. */
   public static boolean isGuarded(NodeConfig config) {
-    return config.tls().secrets().isPresent() || config.access().isProtected()
+    return config.tls().secrets().isPresent() || config.access().isProtected() && config.machine().isExposed()
         || Credential.isNeeded(config.access().table());
   }
 
@@ -230,6 +230,11 @@ public final class KeySearch {
     if (key.stage() == Stage.PROVISIONAL && isProved(node)) {
       return Optional.empty();
     }
+    if (logins.isEmpty() && !isMember && config.access().isProtected()) {
+      return Optional.of("this node has no password, so torc.protected-mode keeps it from other machines. Give all"
+          + " nodes the same torc.requirepass or torc.cluster.secret. A running cluster gets a password by CONFIG SET"
+          + " requirepass");
+    }
     var failure = logins.stream().filter(login -> !login.hash().isEmpty()).findFirst()
         .map(login -> "the password of " + login + " is wrong").orElse("this node has no password");
     return refusal.or(() -> Optional.of(
@@ -242,7 +247,7 @@ public final class KeySearch {
    */
   private List<Credential> logins(Address node, boolean isMember) throws IOException {
     boolean needsPassword = isMember
-        || config.access().isProtected() && !InetAddress.getByName(node.host()).isLoopbackAddress();
+        || config.access().isProtected() && !config.machine().has(node.host());
     return config.access().logins().stream().filter(login -> !needsPassword || !login.hash().isEmpty()).toList();
   }
 

@@ -20,6 +20,10 @@ import java.util.TreeSet;
  * @param warnings one line each
  */
 public record FileCheck(List<String> errors, Set<String> warnings) {
+  private static final String NO_PASSWORD = "this file has no password, and torc.protected-mode is on. Unless the"
+      + " cluster has a password, the node refuses the clients and the new nodes of other machines. Before an upgrade,"
+      + " give the clients a password, and set it by CONFIG SET requirepass PASSWORD and as torc.requirepass. If every"
+      + " machine may use the cluster, set torc.protected-mode = no";
 
   public static FileCheck of(Path file) {
     var errors = new ArrayList<String>();
@@ -27,8 +31,11 @@ public record FileCheck(List<String> errors, Set<String> warnings) {
     var omitted = new TreeSet<String>();
     while (true) {
       try {
-        NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(file), omitted, warnings::add)).memory()
-            .checkLaunch(MemorySettings.launchedBytes());
+        var config = NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(file), omitted, warnings::add));
+        config.memory().checkLaunch(MemorySettings.launchedBytes());
+        if (config.machine().isExposed() && config.access().isProtected() && config.access().table().isOpen()) {
+          warnings.add(NO_PASSWORD);
+        }
         return new FileCheck(errors, warnings);
       } catch (ConfigException wrong) {
         if (errors.contains(wrong.getMessage())) {

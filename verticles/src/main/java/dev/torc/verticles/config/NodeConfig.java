@@ -7,6 +7,7 @@ import dev.torc.verticles.config.file.Settings;
 import dev.torc.verticles.config.memory.MemorySettings;
 import dev.torc.verticles.config.memory.MemorySum;
 import dev.torc.verticles.security.Credential;
+import dev.torc.verticles.security.OwnMachine;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,6 +68,10 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     if (httpPort == client.port() || httpPort == peer.port()) {
       throw new ConfigException("torc.http.port", httpPort, "another port than torc.client.port and torc.peer.port");
     }
+  }
+
+  public OwnMachine machine() {
+    return new OwnMachine(bind);
   }
 
   /** What the limits of this configuration add up to. */

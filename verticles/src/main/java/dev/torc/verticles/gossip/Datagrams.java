@@ -29,13 +29,15 @@ final class Datagrams {
   private final DatagramSocket socket;
   private final boolean needsTls;
   private final ClusterKey key;
+  private final Strangers strangers;
   /** Made at the first use, so that a cluster without a password loads no cipher. */
   private SealedDatagrams seal;
 
-  Datagrams(DatagramSocket socket, TlsSettings settings, ClusterKey key) {
+  Datagrams(DatagramSocket socket, TlsSettings settings, ClusterKey key, Strangers strangers) {
     this.socket = socket;
     this.needsTls = settings.peers().mode() == PeerTls.Mode.REQUIRED;
     this.key = key;
+    this.strangers = strangers;
   }
 
   void send(Vertx vertx, byte[] gossip, Contact to) {
@@ -63,11 +65,17 @@ final class Datagrams {
   }
 
   /** @throws MalformedException if the datagram comes from a stranger */
-  byte[] read(DatagramPacket packet) {
+  byte[] read(Vertx vertx, DatagramPacket packet) {
     var datagram = packet.data().getBytes();
-    return isOnlySealed() || SealedDatagrams.isSealed(datagram)
-        ? seal().open(datagram, SystemClock.wallMillis())
-        : datagram;
+    if (isOnlySealed() || SealedDatagrams.isSealed(datagram)) {
+      return seal().open(datagram, SystemClock.wallMillis());
+    }
+    if (strangers.has(vertx, packet.sender())) {
+      refusals.warn("strangers", "ignored a datagram from " + packet.sender() + ", where no member is known, because"
+          + " torc.protected-mode is on. Set a password: CONFIG SET requirepass");
+      throw new MalformedException("it comes from a stranger");
+    }
+    return datagram;
   }
 
   void onIgnored(DatagramPacket packet, MalformedException why) {

@@ -42,8 +42,9 @@ public final class GossipVerticle extends VerticleBase {
    *   receives the generation of a later life of this node, if peers know one; {@code onRemoved} is called if this node
    *   is no member any more; {@code onCurrent} is called when clients may be served
    */
-  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, DefaultLevels levels,
-      boolean foundsAlone, Supplier<NodeLoad> load, Function<Moment, Fitness> fitness, Keeping keeping,
+  public record Surroundings(String bind, int port, TlsSettings tls, Strangers strangers, int replicas,
+      DefaultLevels levels, boolean foundsAlone, Supplier<NodeLoad> load, Function<Moment, Fitness> fitness,
+      Keeping keeping,
       Topologies.Saved saved,
       BiConsumer<String, List<Member>> onRefused, BiConsumer<Long, List<Member>> onOutlived, Runnable onRemoved,
       Runnable onCurrent) {}
@@ -65,7 +66,7 @@ public final class GossipVerticle extends VerticleBase {
     this.gossiper = gossiper;
     this.shared = shared;
     this.socket = socket;
-    this.datagrams = new Datagrams(socket, around.tls(), shared.key());
+    this.datagrams = new Datagrams(socket, around.tls(), shared.key(), around.strangers());
     this.around = around;
     this.publication = new ViewBuilder(gossiper, shared, around.replicas(), around.keeping(), keys,
         around.saved().topology().isPresent());
@@ -139,7 +140,7 @@ public final class GossipVerticle extends VerticleBase {
       return;
     }
     try {
-      var datagram = datagrams.read(packet);
+      var datagram = datagrams.read(vertx, packet);
       var message = GossipCodec.decode(datagram);
       if (GossipCodec.isTooOld(datagram, message)) {
         datagrams.onTooOld(packet, message);

@@ -6,7 +6,6 @@ import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientSession;
-import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Base64;
@@ -33,13 +32,15 @@ record HttpAccess(NodeState node) {
   Decision decide(HttpServerRequest request) {
     var users = node.view().users();
     var sent = credentials(request.getHeader("authorization"));
-    if (sent.isEmpty() && users.defaultUser().isFree() && node.clients().isProtected()
-        && !Loopback.has(request.remoteAddress())) {
-      return new Refusal(403, "protected-mode: no password is set, so only this machine is served");
-    }
     var user = sent.isPresent()
         ? users.login(sent.get().user, sent.get().password)
         : Optional.of(users.defaultUser()).filter(it -> users.isOpen());
+    // A user without a password accepts any password.
+    if (user.filter(User::isFree).isPresent() && users.isOpen() && node.clients().isProtected()
+        && !node.config().machine().has(request.remoteAddress(), request.localAddress())) {
+      return new Refusal(403, "protected-mode: no password is set, so only this machine is served. Send CONFIG SET"
+          + " requirepass PASSWORD from it, or set torc.requirepass (TORC_REQUIREPASS) and restart the node");
+    }
     if (user.isEmpty()) {
       sent.ifPresent(
           it -> node.clients().denials().add(AclLog.Reason.AUTH, AclLog.Moment.TOPLEVEL, Bytes.of("HTTP"), it.user,

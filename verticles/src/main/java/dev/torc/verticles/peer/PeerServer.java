@@ -53,9 +53,10 @@ public final class PeerServer {
   private final LoopTurn turn;
   private final PeerLinks links;
   private final Joins joins;
-  private final Predicate<SocketAddress> needsPassword;
+  private final Predicate<NetSocket> needsPassword;
   private Consumer<MemberClaim> claims = claim -> {};
   private BooleanSupplier isInDoubt = () -> false;
+  private Predicate<SocketAddress> isStranger = address -> false;
 
   /** Takes new nodes into the cluster. */
   public interface Joins {
@@ -63,9 +64,9 @@ public final class PeerServer {
     void ask(JoinRequest request, BooleanSupplier isWaiting, Consumer<JoinRequest.Answer> answer);
   }
 
-  /** @param needsPassword whether the protected mode refuses a login without a password from an address */
+  /** @param needsPassword whether the protected mode refuses a login without a password on a connection */
   public PeerServer(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
-      LoopTurn turn, PeerLinks links, Joins joins, Predicate<SocketAddress> needsPassword) {
+      LoopTurn turn, PeerLinks links, Joins joins, Predicate<NetSocket> needsPassword) {
     this.needsPassword = needsPassword;
     this.joins = joins;
     this.server = vertx.createNetServer(new NetServerOptions().setTcpNoDelay(true).setTcpKeepAlive(true))
@@ -92,6 +93,11 @@ public final class PeerServer {
     isInDoubt = condition;
   }
 
+  /** These senders must prove the key even while this node does not demand it from all. */
+  public void demandKeyFrom(Predicate<SocketAddress> strangers) {
+    isStranger = strangers;
+  }
+
   public Future<?> listen(int port, String host) {
     return server.listen(port, host);
   }
@@ -111,15 +117,17 @@ public final class PeerServer {
   private final class Incoming {
     private final FrameSocket frames;
     private final IncomingProof proof;
+    private final SocketAddress sender;
     private long origin;
     private int format;
     private boolean hasAsked;
     private boolean isOnNotice;
 
     private Incoming(NetSocket socket) {
+      sender = socket.remoteAddress();
       frames = new FrameSocket(socket, turn, settings, memory, vertx.getOrCreateContext(), this::onMessage);
       proof = new IncomingProof(vertx, frames, links.key(),
-          () -> links.desk(needsPassword.test(socket.remoteAddress())));
+          () -> links.desk(needsPassword.test(socket)));
       frames.onClose(() -> {
         unknown.remove(frames);
         links.closed(origin);
@@ -146,7 +154,7 @@ public final class PeerServer {
       } else if (proof.isDone()) {
         hasAsked = true;
         proof.onKeyRequest(proof.question(message));
-      } else if (links.key().isDemanded()) {
+      } else if (links.key().isDemanded() || isStranger.test(sender)) {
         if (!proof.demand()) {
           throw new MalformedException("it does not prove the cluster key");
         }

@@ -48,7 +48,7 @@ public final class Inquiry {
   /** The nodes that have accepted a connection for the last question, and ended it. Empty if another one answered. */
   private final Set<Address> ending = ConcurrentHashMap.newKeySet();
 
-  /** The nodes whose last answer had a format before 4. They cannot read a request to join. */
+  /** The nodes whose last answer had a format before 6. They cannot read a request to join. */
   private final Set<Address> tooOld = ConcurrentHashMap.newKeySet();
 
   private final Map<Address, Integer> endedJoins = new ConcurrentHashMap<>();

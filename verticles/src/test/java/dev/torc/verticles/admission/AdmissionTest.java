@@ -121,7 +121,7 @@ class AdmissionTest {
   @Test
   void foundersWithOnePasswordComeToOneKeyAndLeaveAFounderWithoutItOut() {
     var three = "cluster.expect=3";
-    nodes.start("stranger", three, nodes.seeds("b", "c"), "protected-mode=yes");
+    nodes.start("stranger", three, nodes.seeds("b", "c"), "bind=0.0.0.0", "announce.host=127.0.0.1");
     var strangers = key("stranger");
     nodes.start("c", GUARD, three, nodes.seeds("b", "stranger"));
     nodes.start("b", GUARD, three, nodes.seeds("a"));
@@ -173,7 +173,7 @@ class AdmissionTest {
 
   @Test
   void aNodeStaysClosedWithoutItsSettingsAndWithoutItsKeyFile() throws IOException {
-    nodes.start("a", "protected-mode=yes");
+    nodes.start("a", "bind=0.0.0.0", "announce.host=127.0.0.1");
     nodes.awaitUp("a", "", 1);
     nodes.stop("a");
     Files.delete(nodes.data("a").resolve(ClusterKey.FILE));

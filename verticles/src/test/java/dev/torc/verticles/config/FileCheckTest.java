@@ -53,8 +53,15 @@ class FileCheckTest {
 
   @Test
   void aValidFileHasNoErrors() throws IOException {
-    assertThat(check("torc { name = n1, bind = 0.0.0.0, announce.host = h, cluster.expect = 3 }"))
+    assertThat(check("torc { name = n1, bind = 0.0.0.0, announce.host = h, cluster.expect = 3, requirepass = x }"))
         .isEqualTo(new FileCheck(List.of(), Set.of()));
+  }
+
+  @Test
+  void aNodeThatWouldRefuseOtherMachinesIsToldHowToSetAPassword() throws IOException {
+    assertThat(check("torc.bind = 0.0.0.0").warnings()).singleElement().asString().contains("CONFIG SET requirepass");
+    assertThat(check("torc { bind = 0.0.0.0, protected-mode = no }").warnings()).isEmpty();
+    assertThat(check("torc.name = n1").warnings()).isEmpty();
   }
 
   private Path file() {

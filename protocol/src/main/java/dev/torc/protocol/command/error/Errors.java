@@ -124,8 +124,8 @@ public final class Errors {
   public static final String PROTECTED_MODE = "DENIED Torc is running in protected mode because protected mode is "
       + "enabled and no password is set for the default user. In this mode connections are only accepted from the "
       + "loopback interface. To connect from other machines, send 'CONFIG SET requirepass' with a password from this "
-      + "machine, or set torc.requirepass and restart the node. If everybody may use the cluster, set "
-      + "torc.protected-mode to no.";
+      + "machine, or set torc.requirepass (in a container: TORC_REQUIREPASS) and restart the node. If everybody may "
+      + "use the cluster, set torc.protected-mode to no.";
   public static final String USER_NAME = "ERR Usernames can't contain spaces or null characters";
   public static final String DEFAULT_USER_STAYS = "ERR The 'default' user cannot be removed";
   public static final String PASSWORD_BITS = "ERR ACL GENPASS argument must be the number of bits for the output "

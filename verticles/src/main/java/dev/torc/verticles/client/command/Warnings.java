@@ -113,13 +113,13 @@ public final class Warnings {
 
   public static List<String> of(NodeConfig config, UserTable users, boolean isProtected) {
     var warnings = new ArrayList<String>();
-    if (!isLocal(config.bind()) && users.defaultUser().isFree()) {
+    boolean isReached = config.machine().isExposed();
+    if (isReached && users.isOpen()) {
       warnings.add(isProtected
           ? "clients of other machines are refused until a password is set: CONFIG SET requirepass, or torc.requirepass"
           : "clients of other machines need no password (torc.bind is " + config.bind()
               + "). Set one: CONFIG SET requirepass, or torc.requirepass");
     }
-    boolean isReached = !isLocal(config.bind());
     if (isReached && config.tls().port() == 0) {
       warnings.add("clients of other machines send passwords and values without encryption; torc.tls.port adds a port"
           + " with TLS");
@@ -130,9 +130,5 @@ public final class Warnings {
     config.tls().certificates().map(Certificates::expiry).filter(Warnings::isSoon)
         .ifPresent(end -> warnings.add("the certificate in torc.tls.cert-file is valid until " + end));
     return warnings;
-  }
-
-  private static boolean isLocal(String bind) {
-    return bind.startsWith("127.") || bind.equals("::1") || bind.equals("localhost");
   }
 }

@@ -11,12 +11,12 @@ import dev.torc.protocol.resp.RespLimits;
 import dev.torc.verticles.client.memory.SharedMessage;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.meter.HotKeys;
-import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.config.ClientSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
+import dev.torc.verticles.security.OwnMachine;
 import dev.torc.verticles.security.RefusalLog;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
@@ -64,6 +64,7 @@ public final class ClientLoop {
   private long nowMillis = SystemClock.steadyWallMillis();
   private final LoopPauses pauses = new LoopPauses(this);
   private UserTable users;
+  private boolean hasProtected;
   private BooleanSupplier cutOff = () -> false;
   private BooleanSupplier named = () -> false;
   private BooleanSupplier peers = () -> false;
@@ -158,6 +159,18 @@ public final class ClientLoop {
     long previousMillis = nowMillis;
     nowMillis = SystemClock.steadyWallMillis();
     forEach(connection -> connection.onTick(previousMillis));
+    boolean protects = clients.isProtected() && users.isOpen();
+    if (protects && !hasProtected) {
+      forEach(ClientLoop::endIfUnprotected);
+    }
+    hasProtected = protects;
+  }
+
+  /** The protected mode was switched on at run time. */
+  private static void endIfUnprotected(ClientConnection connection) {
+    if (connection.session().isUnprotected && connection.session().identity().user().isFree()) {
+      connection.kill();
+    }
   }
 
   /** Each client keeps its user. If that user is gone or off, the connection ends. */
@@ -169,7 +182,8 @@ public final class ClientLoop {
   }
 
   private void onConnection(NetSocket socket, ClientDoor door) {
-    if (clients.isProtected() && users.defaultUser().isFree() && !Loopback.has(socket.remoteAddress())) {
+    boolean isRemote = !new OwnMachine(host).has(socket.remoteAddress(), socket.localAddress());
+    if (isRemote && clients.isProtected() && users.isOpen()) {
       refuse(socket, Errors.PROTECTED_MODE);
       return;
     }
@@ -184,6 +198,7 @@ public final class ClientLoop {
     }
     var connection = new ClientConnection(socket, this, door.isSentinel());
     connection.session().scope = door.scope();
+    connection.session().isUnprotected = isRemote && users.isOpen();
     if (clients.admit(connection)) {
       connections.add(connection);
       door.user(socket, users).ifPresent(connection::login);

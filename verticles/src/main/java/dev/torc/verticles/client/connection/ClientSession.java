@@ -43,6 +43,8 @@ public final class ClientSession {
   long unknownSinceMillis;
   /** Follows from the port by which the client connected. It is set before the first command. */
   KeyspaceScope scope = KeyspaceScope.CLUSTER;
+  /** Whether it has connected from another machine while the default user had no password. */
+  boolean isUnprotected;
   String lastCommand = NO_COMMAND;
   private String knownCommandBeforeLast = NO_COMMAND;
   private boolean wantsOnlySnapshot;
