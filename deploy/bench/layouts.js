@@ -28,7 +28,7 @@ const LAYOUTS = {
     level: 'local_quorum', replicas: 3, places: [0, 3], losses: ['A', 'B', 'A/1'],
   },
 };
-const DEFAULT_LEVEL = 'sloppy';
+const COMPARED_LEVEL = 'sloppy';
 const COMMANDS = { get: 'GET', set: 'SET', hset: 'HSET', script: 'script' };
 const WARM_UP_SECONDS = 5;
 /** The requests of each command that each remaining node gets after a loss. */
@@ -78,7 +78,7 @@ async function trial(nodes, level) {
   return verdicts;
 }
 
-/** Returns a row for the layout's level, and one for the default level. The first must be what INFO has predicted. */
+/** Returns a row for the layout's level, and one for SLOPPY. The first must be what INFO has predicted. */
 async function lose(loss, layout, { nodes, cutOff }, options) {
   const lost = nodes.filter((_, index) => `${layout.nodes[index]}/`.startsWith(`${loss}/`));
   const left = nodes.filter(node => !lost.includes(node));
@@ -91,7 +91,7 @@ async function lose(loss, layout, { nodes, cutOff }, options) {
   await sleep(options.afterSeconds);
   const health = (await Promise.all(left.map(node => isHealthy(node.port)))).every(Boolean) ? '200' : '503';
   const rows = [];
-  for (const level of new Set([layout.level, DEFAULT_LEVEL])) {
+  for (const level of new Set([layout.level, COMPARED_LEVEL])) {
     rows.push({ lost: `${kind} ${name}`, level, ...await trial(left, level), '/health': rows.length ? '' : health });
   }
   const isPredicted = [[rows[0].GET, plain], [rows[0].SET, plain], [rows[0].script, ordered]]

@@ -230,7 +230,7 @@ public final class OpenCollection {
   }
 
   /** The elements of a list, a set or a sorted set. They are read while the stream is used, and do not count. */
-  private Stream<KeyElement> uncounted() {
+  public Stream<KeyElement> uncounted() {
     return type != ValueType.SET
         ? fromEnd(false, 0)
         : Stream.iterate(elements(0, PAGE), Objects::nonNull,

@@ -13,7 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** The members of an intersection, a union or a difference. Only a union reads all its sets. */
+/** The members of an intersection, a union or a difference. Only a union keeps all its sets in memory. */
 final class Combinations {
   private Combinations() {}
 
@@ -21,7 +21,7 @@ final class Combinations {
   static List<KeyElement> of(SetOperation operation, List<OpenCollection> sets) {
     return switch (operation) {
       case INTERSECTION -> smallest(sets).all().stream().filter(inAll(sets)).toList();
-      case DIFFERENCE -> sets.getFirst().all().stream().filter(inNone(sets.subList(1, sets.size()))).toList();
+      case DIFFERENCE -> difference(sets.getFirst(), distinct(sets.subList(1, sets.size())));
       case UNION -> {
         var members = new LinkedHashMap<Bytes, KeyElement>();
         distinct(sets).forEach(set -> set.all().forEach(member -> members.putIfAbsent(member.name(), member)));
@@ -56,9 +56,18 @@ final class Combinations {
     return member -> distinct.stream().allMatch(set -> set.has(member.name()));
   }
 
-  private static Predicate<KeyElement> inNone(List<OpenCollection> sets) {
-    var distinct = distinct(sets);
-    return member -> distinct.stream().noneMatch(set -> set.has(member.name()));
+  /** Each further set costs its own size or that of the rest, whichever is less. */
+  private static List<KeyElement> difference(OpenCollection first, Collection<OpenCollection> others) {
+    var rest = new LinkedHashMap<Bytes, KeyElement>();
+    first.all().forEach(member -> rest.put(member.name(), member));
+    for (var set : others) {
+      if (set.count() >= rest.size()) {
+        rest.keySet().removeIf(set::has);
+      } else if (set.exists()) {
+        set.uncounted().forEach(member -> rest.remove(member.name()));
+      }
+    }
+    return List.copyOf(rest.values());
   }
 
   /** A command may name one key thousands of times. */
