@@ -1,0 +1,72 @@
+package dev.torc.verticles.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.verticles.OneNode;
+import dev.torc.verticles.RespClient;
+import dev.torc.verticles.SharedNode;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** At the cluster port, the commands of a connection keep their order within a slot, and wait for no other slot. */
+@Timeout(value = 1, unit = TimeUnit.MINUTES)
+class SlotOrderTest extends SharedNode {
+  private static final String ENDLESS = "EVAL redis.call('SET',KEYS[1],1)while(true)do\tend 1 ";
+
+  @BeforeAll
+  static void start() {
+    node = OneNode.start(directory, Map.of("request.timeout", "1 minute", "client.output-limit", "8 MiB"));
+  }
+
+  private static RespClient clusterClient() {
+    return RespClient.to(node.config().clusterPort().number());
+  }
+
+  @Test
+  void aCommandPassesThoseOfOtherSlotsButNoneOfItsOwn() {
+    try (var pipeline = clusterClient()) {
+      pipeline.send(ENDLESS + "{a}script", "SET {a}later 1", "RPUSH {b}other 1", "MSET {b}both 1 {c}both 1",
+          "SET {c}last 1");
+
+      assertThat(client.ask("BLPOP {b}other 0")).isEqualTo("['{b}other', '1']");
+      assertThat(client.ask("EXISTS {a}later {b}both {c}last")).isEqualTo(":0");
+      while (!client.ask("SCRIPT KILL").equals("+OK")) {
+        Thread.onSpinWait();
+      }
+      assertThat(pipeline.read(5)).endsWith("+OK", ":1", "+OK", "+OK");
+    }
+  }
+
+  @Test
+  void eachSlotHasARequestOfItsOwn() {
+    long before = node.state().events().of(Effect.Event.STRONG);
+    try (var pipeline = clusterClient()) {
+      assertThat(pipeline.askAll(lines("INCR n%d", 50))).containsOnly(":1");
+    }
+    assertThat(node.state().events().of(Effect.Event.STRONG) - before).isGreaterThanOrEqualTo(50);
+  }
+
+  /** The node has not seen the sizes of these values. Together they are over seven times the limit for replies. */
+  @ParameterizedTest
+  @CsvSource({"list%d, RPUSH, LINDEX %s 0", "string%d, GETSET, GET %s"})
+  void largeRepliesOfManySlotsDoNotPileUp(String key, String write, String read) {
+    int keys = 600;
+    var value = "v".repeat(100_000);
+    IntStream.range(0, keys).forEach(i -> client.ask(write + " " + key.formatted(i) + " " + value));
+    try (var pipeline = clusterClient()) {
+      pipeline.send(lines(read.formatted(key), keys));
+      IntStream.range(0, keys).forEach(i -> assertThat(pipeline.read()).hasSize(value.length() + 2));
+    }
+  }
+
+  private static String[] lines(String form, int count) {
+    return IntStream.range(0, count).mapToObj(form::formatted).toArray(String[]::new);
+  }
+}
