@@ -153,7 +153,7 @@ class TypedMatrixTest {
         List.of("KV.GET", key("c"))));
     assertThat(fields(answers.get(1))).containsEntry("read", "one").containsEntry("write", "all");
     var levels = List.of(2, 3, 4, 6, 8, 10).stream().map(i -> fields(answers.get(i)).get("level"));
-    assertThat(levels).containsExactly("all", "one", "quorum", "sloppy", "one", "sloppy");
+    assertThat(levels).containsExactly("all", "one", "quorum", "sloppy", "sloppy", "sloppy");
     assertThat(kv("KV.GET", key("c"))).containsEntry("level", "sloppy");
   }
 

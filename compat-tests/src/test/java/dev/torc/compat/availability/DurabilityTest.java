@@ -31,7 +31,7 @@ class DurabilityTest {
   @BeforeAll
   static void start() {
     // Shorter than a node hangs. So a request that waits for that node fails.
-    cluster = Cluster.start("durability", 3, "request.timeout=4s");
+    cluster = Cluster.start("durability", 3, Cluster.sloppy("request.timeout=4s"));
   }
 
   @AfterAll
@@ -247,7 +247,7 @@ class DurabilityTest {
   private static void assertExpireOnEveryReplica() {
     for (int node = 0; node < 3; node++) {
       try (var socket = cluster.connect(node)) {
-        assertThat(socket.call("READONLY")).isEqualTo("OK");
+        assertThat(socket.call("KV.LEVEL", "READ", "ONE")).isEqualTo("OK");
         for (var key : List.of("expiry:repaired", "expiry:written")) {
           assertThat(socket.call("PEXPIRETIME", key)).as(key + " through node " + node).isEqualTo(EXPIRES_AT);
         }

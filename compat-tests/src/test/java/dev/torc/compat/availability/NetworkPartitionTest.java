@@ -189,9 +189,9 @@ class NetworkPartitionTest {
       // Until then, the isolated node might be the one that writes, as above.
       assertNoticed(majority);
       assertThat(majority.call("SET", "old", "2")).isEqualTo("OK");
-      assertThat(minority.call("READONLY")).isEqualTo("OK");
+      assertThat(minority.call("KV.LEVEL", "READ", "ONE")).isEqualTo("OK");
       assertThat(minority.call("GET", "old")).isEqualTo("1");
-      assertThat(minority.call("READWRITE")).isEqualTo("OK");
+      assertThat(minority.call("KV.LEVEL", "READ", "DEFAULT")).isEqualTo("OK");
       assertRefused(minority.call("GET", "old"), "NOREPLICAS", "CLUSTERDOWN");
     }
   }

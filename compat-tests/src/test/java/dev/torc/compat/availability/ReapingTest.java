@@ -29,7 +29,7 @@ class ReapingTest {
 
   @Test
   void deletionsAreReapedOnlyAfterAnAbsentNodeIsBackAndNothingReturns() {
-    try (var cluster = Cluster.start("reaping", 3, SETTINGS)) {
+    try (var cluster = Cluster.start("reaping", 3, Cluster.sloppy(SETTINGS))) {
       setAll(cluster, "there");
       setAll(cluster, "away");
       long deleted = System.nanoTime();

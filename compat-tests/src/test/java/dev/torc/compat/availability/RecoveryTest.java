@@ -42,7 +42,7 @@ class RecoveryTest {
 
   @BeforeAll
   static void start() {
-    cluster = Cluster.start("recovery", 3, Cluster.HASTE);
+    cluster = Cluster.start("recovery", 3, Cluster.sloppy(Cluster.HASTE));
   }
 
   @AfterAll

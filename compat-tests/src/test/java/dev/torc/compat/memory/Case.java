@@ -26,7 +26,10 @@ record Case(Shape shape, Form form, Mode mode, Level level, boolean atReplica) {
     TRANSACTION
   }
 
-  /** {@code SLOPPY} is the default. {@code STRONG} orders all commands, and {@code ONE} merges those that can. */
+  /**
+   * {@code STRONG} orders all commands, as the default does. {@code SLOPPY} has plain ones, and {@code ONE} merges
+   * those that can.
+   */
   enum Level {
     SLOPPY,
     STRONG,
@@ -47,6 +50,7 @@ record Case(Shape shape, Form form, Mode mode, Level level, boolean atReplica) {
     }
     if (form.has('c')) {
       all.add(new Case(shape, form, Mode.CLIENTS, Level.SLOPPY, true));
+      all.add(new Case(shape, form, Mode.CLIENTS, Level.STRONG, true));
     }
     return all;
   }

@@ -62,11 +62,9 @@ final class Trial {
 
   private List<Object> send(int node) {
     try (var socket = twins.nodes().connect(node)) {
-      if (tried.level() != Level.SLOPPY) {
-        var reply = socket.call("KV.LEVEL", "READ", tried.level().name(), "WRITE", tried.level().name());
-        if (!Replies.errors(reply).isEmpty()) {
-          throw new AssertionError("KV.LEVEL answers " + reply);
-        }
+      var reply = socket.call("KV.LEVEL", "READ", tried.level().name(), "WRITE", tried.level().name());
+      if (!Replies.errors(reply).isEmpty()) {
+        throw new AssertionError("KV.LEVEL answers " + reply);
       }
       return Replies.pipeline(socket, tried.requests(form.template()));
     }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.Assertions;
 
 /** Nodes as processes, started and stopped as a user does it. */
@@ -50,6 +51,12 @@ public final class Cluster implements AutoCloseable {
     var cluster = new Cluster(fresh(name), nodes, Ports.base(nodes), List.of(settings));
     cluster.up(environment);
     return cluster;
+  }
+
+  /** These settings, and those with which GET and SET are Dynamo's: sloppy quorums, and a sync each second. */
+  public static String[] sloppy(String... settings) {
+    return Stream.concat(Stream.of("cluster.read-level=sloppy", "cluster.write-level=sloppy", "engine.fsync=everysec"),
+        Stream.of(settings)).toArray(String[]::new);
   }
 
   public static Path fresh(String name) {

@@ -37,9 +37,7 @@ class SlotOrderTest extends SharedNode {
 
       assertThat(client.ask("BLPOP {b}other 0")).isEqualTo("['{b}other', '1']");
       assertThat(client.ask("EXISTS {a}later {b}both {c}last")).isEqualTo(":0");
-      while (!client.ask("SCRIPT KILL").equals("+OK")) {
-        Thread.onSpinWait();
-      }
+      killScript();
       assertThat(pipeline.read(5)).endsWith("+OK", ":1", "+OK", "+OK");
     }
   }
@@ -53,16 +51,28 @@ class SlotOrderTest extends SharedNode {
     assertThat(node.state().events().of(Effect.Event.STRONG) - before).isGreaterThanOrEqualTo(50);
   }
 
-  /** The node has not seen the sizes of these values. Together they are over seven times the limit for replies. */
+  /** The node has not seen the sizes of these values. Together they are over three times the limit for replies. */
   @ParameterizedTest
   @CsvSource({"list%d, RPUSH, LINDEX %s 0", "string%d, GETSET, GET %s"})
   void largeRepliesOfManySlotsDoNotPileUp(String key, String write, String read) {
-    int keys = 600;
+    int keys = 300;
     var value = "v".repeat(100_000);
     IntStream.range(0, keys).forEach(i -> client.ask(write + " " + key.formatted(i) + " " + value));
     try (var pipeline = clusterClient()) {
+      pipeline.send(ENDLESS + "slow");
       pipeline.send(lines(read.formatted(key), keys));
+      // The replies wait behind that of the script meanwhile.
+      client.ask("BLPOP nothing 1");
+      killScript();
+      assertThat(pipeline.read()).startsWith("-ERR");
       IntStream.range(0, keys).forEach(i -> assertThat(pipeline.read()).hasSize(value.length() + 2));
+    }
+  }
+
+  /** The script may not have begun yet. */
+  private void killScript() {
+    while (!client.ask("SCRIPT KILL").equals("+OK")) {
+      Thread.onSpinWait();
     }
   }
 
