@@ -38,8 +38,8 @@ class ClusterPowerCutTest {
   @BeforeAll
   static void start() {
     NativeCode.assumePossible();
-    cluster = NetworkedCluster.prepare("power", NODES, "engine.fsync=always", "request.timeout=10s",
-        "clock.max-skew=1s");
+    cluster = NetworkedCluster.prepare("power", NODES, "cluster.read-level=sloppy", "cluster.write-level=sloppy",
+        "request.timeout=10s", "clock.max-skew=1s");
     machines = IntStream.range(0, NODES).mapToObj(node -> PowerSupply.of(cluster, node)).toList();
     cluster.start();
   }
