@@ -191,11 +191,6 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
-  public long writtenAtMillis(KeyName key) {
-    return inner.writtenAtMillis(key);
-  }
-
-  @Override
   public Page<Bytes> keys(int database, long cursor, int count, Optional<Glob> pattern, long nowMillis) {
     return inner.keys(database, cursor, count, pattern, nowMillis);
   }

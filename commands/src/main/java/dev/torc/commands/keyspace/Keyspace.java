@@ -79,9 +79,6 @@ public interface Keyspace {
   /** A number that changes with every write to the key or its elements. */
   long fingerprint(KeyName key);
 
-  /** When the key or one of its elements was written last. The key exists. A write that is not committed lies ahead. */
-  long writtenAtMillis(KeyName key);
-
   /**
    * Lists the keys that have not expired at this time. They do not count as read.
    *

@@ -178,11 +178,4 @@ public record AnyKeys(CommandRun run) {
       run.keyspace().remove(key);
     }
   }
-
-  RespValue idleSeconds(Bytes name) {
-    var key = run.key(name);
-    return run.find(key).isEmpty()
-        ? RespValue.NIL
-        : RespValue.integer(Math.max(0, run.input().nowMillis() - run.keyspace().writtenAtMillis(key)) / 1_000);
-  }
 }

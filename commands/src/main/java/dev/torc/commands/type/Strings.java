@@ -51,7 +51,6 @@ public record Strings(CommandRun run) {
       case DataCommand.Ttl ttl -> keys.ttl(ttl);
       case DataCommand.Type type -> keys.type(type.key());
       case DataCommand.MemoryUsage usage -> keys.memory(usage.key());
-      case DataCommand.IdleTime idle -> keys.idleSeconds(idle.key());
       case DataCommand.ObjectEncoding encoding -> keys.encoding(encoding.key());
       case DataCommand.ByExistence query ->
         run.read(run.key(query.key())).isPresent() ? query.present() : query.absent();

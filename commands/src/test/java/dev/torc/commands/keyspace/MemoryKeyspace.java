@@ -300,12 +300,6 @@ public final class MemoryKeyspace implements Keyspace {
     return true;
   }
 
-  /** It has no clock, so no write is older than the command. */
-  @Override
-  public long writtenAtMillis(KeyName key) {
-    return Long.MAX_VALUE;
-  }
-
   @Override
   public boolean isAside() { return true; }
 

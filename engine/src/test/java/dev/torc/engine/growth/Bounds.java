@@ -21,7 +21,7 @@ final class Bounds {
       BITCOUNT sparse; BITPOS sparse 1 9000; BITPOS sparse 0; !SETBIT new $0 1; !SETRANGE sparse $0 v
       BITOP OR d sparse a; !BITOP AND d sparse sparse; !COPY sparse d REPLACE; !RENAME sparse d
       !DEL l; !UNLINK z; EXISTS h; TOUCH s; TYPE x; TTL h; PTTL h; EXPIRETIME h; PEXPIRETIME h; EXPIRE h 9; PERSIST h
-      PEXPIRE z 9999; !EXPIREAT l 1; !PEXPIREAT s 1; OBJECT ENCODING h; OBJECT IDLETIME h; OBJECT REFCOUNT h
+      PEXPIRE z 9999; !EXPIREAT l 1; !PEXPIREAT s 1; OBJECT ENCODING h; OBJECT IDLETIME no; OBJECT REFCOUNT h
       OBJECT FREQ no; MEMORY USAGE h; !RESTORE l 0 PAYLOAD REPLACE; WATCH h z x
       HGET h ~@; HMGET h ~@ ~#; HEXISTS h ~@; HSTRLEN h ~@; HLEN h; HSET h ~@ 1; HMSET h new# v; HSETNX h ~@ v
       HDEL h ~@; HINCRBY h n 1; HINCRBYFLOAT h n 1; HSCAN h 0 COUNT 50; HGET e ~@; HSET e ~@ v; HLEN e; HDEL e ~#

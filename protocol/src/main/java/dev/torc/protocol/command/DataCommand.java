@@ -103,9 +103,6 @@ public sealed interface DataCommand extends Command {
   /** DIGEST: the value's {@link dev.torc.protocol.Xxh3} as 16 hexadecimal digits in lower case, or nil. */
   record Digest(Bytes key) implements OfOneKey {}
 
-  /** OBJECT IDLETIME: the seconds since the last write. Reads are not recorded. */
-  record IdleTime(Bytes key) implements OfOneKey {}
-
   /**
    * A command whose reply depends only on whether the key exists. Redis looks the key up before it reads some
    * arguments. So it refuses a wrong argument only if the key exists.

@@ -278,12 +278,6 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return summary.fingerprint(state.copy.key, state.record());
   }
 
-  @Override
-  public long writtenAtMillis(KeyName key) {
-    var state = state(key);
-    return state.isWritten() ? Long.MAX_VALUE : Hlc.millis(state.copy.root.written().greatestHlc());
-  }
-
   /**
    * A page of the cluster's keys, with the keys that these requests have created, and without those they have deleted.
    */

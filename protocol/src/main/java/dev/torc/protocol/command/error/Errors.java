@@ -161,6 +161,8 @@ public final class Errors {
   public static final String NO_FREQUENCIES = "ERR An LFU maxmemory policy is not selected, access frequency not "
       + "tracked. Please note that when switching between policies at runtime LRU and LFU data will take some "
       + "time to adjust.";
+  public static final String NO_IDLE_TIMES = "ERR An LFU maxmemory policy is selected, idle time not tracked. Please "
+      + "note that when switching between policies at runtime LRU and LFU data will take some time to adjust.";
 
   private static final int CUT_BYTES = 128;
 

@@ -144,7 +144,8 @@ final class GenericSpecs {
           "Refused for a key that exists: access frequencies are not kept.",
           words -> new ByExistence(words.get(2), RespValue.error(Errors.NO_FREQUENCIES), RespValue.NIL));
       object.row("IDLETIME key", 3, attributes, KeyRange.SECOND, "2.2.3", "O(1)",
-          "Returns the seconds since the last write of a key.", words -> new DataCommand.IdleTime(words.get(2)));
+          "Refused for a key that exists: idle times are not kept.",
+          words -> new ByExistence(words.get(2), RespValue.error(Errors.NO_IDLE_TIMES), RespValue.NIL));
     });
   }
 }

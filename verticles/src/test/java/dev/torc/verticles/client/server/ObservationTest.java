@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -199,14 +198,12 @@ class ObservationTest extends SharedNode {
   }
 
   @Test
-  void theIdleTimeCountsFromTheLastWrite() {
+  void theIdleTimeOfAKeyIsRefusedAloneInATransactionAndInAScript() {
+    var refusal = "ERR An LFU maxmemory policy is selected, idle time not tracked.";
     client.ask("HSET idle a 1");
-    long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-    while (client.ask("OBJECT IDLETIME idle").equals(":0") && System.nanoTime() - endNanos < 0) {
-      LockSupport.parkNanos(10_000_000);
-    }
-    assertThat(number(":", client.ask("OBJECT IDLETIME idle"))).isBetween(1L, 600L);
-    assertThat(client.askAll("MULTI", "HSET idle b 1", "OBJECT IDLETIME idle", "EXEC").getLast()).isEqualTo("[:1, :0]");
+    assertThat(client.ask("OBJECT IDLETIME idle")).startsWith("-" + refusal);
+    assertThat(client.askAll("MULTI", "OBJECT IDLETIME idle", "EXEC").getLast()).contains(refusal);
+    assertThat(client.ask("EVAL return(redis.call('OBJECT','IDLETIME',KEYS[1])) 1 idle")).startsWith("-" + refusal);
   }
 
   /** The socket buffers take the replies, so the node has finished before the client sends again. */
