@@ -13,6 +13,7 @@ import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
 import dev.torc.cluster.coordination.keyspace.LocalCoordination;
 import dev.torc.cluster.coordination.keyspace.ScanCoordination;
+import dev.torc.cluster.coordination.keyspace.StrongCountCoordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
@@ -27,6 +28,7 @@ import dev.torc.cluster.coordination.write.ForwardCoordination;
 import dev.torc.cluster.coordination.write.KeepExpiryCoordination;
 import dev.torc.cluster.coordination.write.WriteCoordination;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
@@ -80,6 +82,8 @@ final class Operations {
       case Request.Scan scan -> new ScanCoordination(scan, target);
       case Request.Explain explain -> new ExplainCoordination(explain, target);
       case Request.Confirm confirm -> new ConfirmCoordination(confirm, target);
+      case Request.CountAll count when count.isStrong() && context.format() > Format.SIXTH ->
+        new StrongCountCoordination(count, target);
       case Request.CountAll count -> new CountCoordination(count, target);
       case Request.CountHere count ->
         new LocalCoordination(new StoreStep.Count(count.database(), count.ranges()), target);

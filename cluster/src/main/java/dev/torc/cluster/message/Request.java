@@ -311,7 +311,7 @@ public sealed interface Request {
    *
    * @param database or {@link StoreStep#EVERY_DATABASE}
    * @param pattern keys that do not match it may be missing, so their replicas are not needed
-   * @param level one above a majority asks so many replicas
+   * @param level one above a majority asks so many replicas. Only {@code STRONG} leaves out each deleted key
    */
   record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, Optional<Glob> pattern, Level level)
       implements
@@ -363,10 +363,16 @@ public sealed interface Request {
   }
 
   /**
-   * How many keys of a database the cluster holds in the ranges (ascending). A replica that holds keys of each N counts
-   * a slot.
+   * How many keys of a database the cluster holds in the ranges (ascending).
+   *
+   * @param isStrong whether the count has each acknowledged write. It then needs majorities, from format 7 on.
+   *   Otherwise one replica of each slot counts
    */
-  record CountAll(int database, List<SlotRange> ranges) implements Request {}
+  record CountAll(int database, List<SlotRange> ranges, boolean isStrong) implements Request {
+    public CountAll(int database, List<SlotRange> ranges) {
+      this(database, ranges, false);
+    }
+  }
 
   /**
    * Deletes every key that exists during the whole operation.

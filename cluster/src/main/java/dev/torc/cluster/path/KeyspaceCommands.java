@@ -47,9 +47,11 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
   public void run(KeyspaceCommand command, List<SlotRange> slots, ConnectionTerms by, Consumer<RespValue> reply) {
     int database = by.database();
     switch (command) {
-      case KeyspaceCommand.DbSize size -> count(new Request.CountAll(database, slots), by, reply);
-      case KeyspaceCommand.KvSize size -> count(new Request.CountAll(database, SlotRange.ALL), by, reply);
-      case KeyspaceCommand.CountKeysInSlot slot -> count(new Request.CountHere(database, only(slot.slot())), by, reply);
+      case KeyspaceCommand.DbSize size -> count(new Request.CountAll(database, slots, isStrong(by)), by, reply);
+      case KeyspaceCommand.KvSize size -> kvSize(by, reply);
+      case KeyspaceCommand.CountKeysInSlot slot -> count(isStrong(by)
+          ? new Request.CountAll(database, only(slot.slot()), true)
+          : new Request.CountHere(database, only(slot.slot())), by, reply);
       case KeyspaceCommand.KeysInSlot slot ->
         keysInSlot(slot, new ScanPoint(slot.slot(), 0), new ArrayList<>(), by, reply);
       case KeyspaceCommand.Keys keys ->
@@ -65,6 +67,22 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
       case KeyspaceCommand.Wait wait -> throw new IllegalArgumentException("it is about the writes of a connection");
       case KeyspaceCommand.WaitAof wait -> throw new IllegalArgumentException("it is about the writes of a connection");
     }
+  }
+
+  private boolean isStrong(ConnectionTerms by) {
+    return requests.requirements().listsStrongly(by.levels());
+  }
+
+  /** KV.SIZE has the result of DBSIZE if that is possible. Otherwise one replica of each slot is enough. */
+  private void kvSize(ConnectionTerms by, Consumer<RespValue> reply) {
+    boolean isStrong = isStrong(by);
+    count(new Request.CountAll(by.database(), SlotRange.ALL, isStrong), by, size -> {
+      if (isStrong && size instanceof RespValue.Error) {
+        count(new Request.CountAll(by.database(), SlotRange.ALL), by, reply);
+      } else {
+        reply.accept(size);
+      }
+    });
   }
 
   private static List<SlotRange> only(int slot) {
@@ -98,7 +116,10 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
       return;
     }
     int limit = (int) Math.min(wanted, MOST_PER_SCAN);
-    list(new Request.ScanHere(by.database(), only(command.slot()), from, limit), by, reply, listed -> {
+    var page = isStrong(by)
+        ? new Request.Scan(by.database(), only(command.slot()), from, limit, Optional.empty(), Level.STRONG)
+        : new Request.ScanHere(by.database(), only(command.slot()), from, limit);
+    list(page, by, reply, listed -> {
       var names = listed.keys().stream().limit(wanted).map(Key::bytes).toList();
       by.memory().charge(names.stream().mapToLong(name -> LISTED_KEY_BYTES + name.size()).sum());
       names.forEach(name -> found.add(RespValue.bulk(name)));
@@ -173,10 +194,10 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
     });
   }
 
-  private static Request.Scan page(List<SlotRange> ranges, long cursor, long count, Optional<Glob> pattern,
+  private Request.Scan page(List<SlotRange> ranges, long cursor, long count, Optional<Glob> pattern,
       ConnectionTerms by) {
     return new Request.Scan(by.database(), ranges, ScanPoint.ofCursor(cursor), (int) Math.min(count, MOST_PER_SCAN),
-        pattern, by.read().orElse(Level.QUORUM));
+        pattern, isStrong(by) ? Level.STRONG : by.read().orElse(Level.QUORUM));
   }
 
   private void scan(Request.Scan page, Optional<String> type, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -190,7 +211,7 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
       } else if (type.isEmpty() || keys.isEmpty()) {
         then.accept(keys.stream());
       } else {
-        var level = Level.ALL.equals(page.level()) ? Level.ALL : Level.SLOPPY;
+        var level = isStrong(by) ? Level.QUORUM : Level.ALL.equals(page.level()) ? Level.ALL : Level.SLOPPY;
         ofType(type.get(), keys, by.withLevels(Optional.of(level), by.write()), reply, then);
       }
     });

@@ -69,6 +69,14 @@ public final class Requirements {
         new Terms(chosen.write().orElse(write), replicas, 0), conflict, mode, isAuto);
   }
 
+  /**
+   * Whether listings and counts of keys are {@code STRONG}. No policy changes that, because they cover all prefixes.
+   */
+  public boolean listsStrongly(ChosenLevels chosen) {
+    return (configured.isAuto() && chosen.read().isEmpty() && chosen.write().isEmpty())
+        || Level.STRONG.equals(chosen.read().orElse(configured.read().level()));
+  }
+
   /** N; 0 is the ring's. */
   public int replicas(Key key) {
     return policies.get().resolve(key.name()).replicas().orElse(0);

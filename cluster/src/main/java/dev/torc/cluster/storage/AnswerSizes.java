@@ -75,6 +75,7 @@ public final class AnswerSizes {
       case HintAnswer.Tally it -> 0;
       case ReapAnswer withoutValues -> 0;
       case StoreAnswer.Counted it -> 0;
+      case StoreAnswer.Counts it -> 2L * Long.BYTES * it.parts().size();
       case StoreAnswer.Confirmed it -> 0;
       case StoreAnswer.Failed it -> 0;
       case StoreAnswer.Moved it -> 0;

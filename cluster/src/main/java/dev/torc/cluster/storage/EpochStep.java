@@ -81,6 +81,7 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
       case FetchRange range -> ring.since(range.key().slot()) > epochOf(step);
       case SumElements sum -> ring.since(sum.key().slot()) > epochOf(step);
       case Scan scan -> scan.ranges().stream().anyMatch(range -> hasMoved(range, epochOf(step), ring));
+      case CountWithHashes count -> count.ranges().stream().anyMatch(range -> hasMoved(range, epochOf(step), ring));
       case HintStep.Keep hint -> isForFormerOwner(hint, epochOf(step), ring);
       case HintStep.PutKept hint -> isForFormerOwner(hint, epochOf(step), ring);
       case ReapStep reap -> ring.since(reap.key().slot()) > epochOf(step);

@@ -18,7 +18,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange,
     StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Lent, StoreAnswer.LentActor,
     StoreAnswer.Merged, StoreAnswer.Page,
-    StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
+    StoreAnswer.Counted, StoreAnswer.Counts, StoreAnswer.Confirmed, StoreAnswer.Failed,
     StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, StoreAnswer.Witnessed, BatchAnswer, MigrationAnswer,
     HintAnswer, SlotAnswer,
     ReapAnswer, TreeAnswer {
@@ -112,6 +112,14 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   record LentActor(long actor, StoredRecord record) implements StoreAnswer {}
 
   record Counted(long keys) implements StoreAnswer {}
+
+  /** Answers a {@link CountWithHashes}, with a part for each range. */
+  record Counts(List<Part> parts) implements StoreAnswer {
+    public record Part(long keys, List<Long> hashes) {
+      /** The replica may lack writes of the range. */
+      public static final Part UNKNOWN = new Part(0, List.of());
+    }
+  }
 
   record Confirmed(boolean holds) implements StoreAnswer {}
 

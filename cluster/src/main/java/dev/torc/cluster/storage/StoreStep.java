@@ -41,7 +41,8 @@ import java.util.function.Function;
 public sealed interface StoreStep
     permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Look, StoreStep.SumElements,
     StoreStep.Scan,
-    StoreStep.Count, StoreStep.Leftovers, EpochStep, BatchStep, DiskStep, MigrationStep, HintStep, SlotStep, ReapStep,
+    StoreStep.Count, CountWithHashes, StoreStep.Leftovers, EpochStep, BatchStep, DiskStep, MigrationStep, HintStep,
+    SlotStep, ReapStep,
     TreeStep {
   /** Whether the answer waits until everything so far is on disk, whatever the store's setting for syncs. */
   default boolean isSynced() {

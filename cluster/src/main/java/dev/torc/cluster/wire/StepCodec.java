@@ -7,6 +7,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
@@ -94,6 +95,8 @@ final class StepCodec {
   private static final int SCAN_WITH_HIDDEN = 75;
   /** From format 6 on. */
   private static final int SCAN_MATCHING = 76;
+  /** From format 7 on, as a step and as an answer. */
+  private static final int COUNT_WITH_HASHES = 85;
 
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
@@ -149,6 +152,8 @@ final class StepCodec {
       case StoreStep.Merge merge -> RecordCodec.write(merge.incoming(), out.u8(MERGE).put(merge.key()));
       case StoreStep.Scan scan -> writeScan(scan, out);
       case StoreStep.Count count -> writeRanges(count.ranges(), writeKind(COUNT, COUNT_IN, count.database(), out));
+      case CountWithHashes count -> writeRanges(count.ranges(),
+          out.u8(COUNT_WITH_HASHES).u8(count.database()).all(count.replicas(), (replicas, to) -> to.u8(replicas)));
       case ReapStep reap -> ReapCodec.write(reap, out.u8(REAP));
       case MigrationStep migration -> MigrationCodec.write(migration, out.u8(MIGRATION));
       case StoreStep.Leftovers left -> {
@@ -193,6 +198,7 @@ final class StepCodec {
       case SCAN_MATCHING -> readScan(readDatabase(in), in.bool(), Optional.of(new Glob(in.bytes())), in);
       case COUNT -> new StoreStep.Count(0, readRanges(in));
       case COUNT_IN -> new StoreStep.Count(readDatabase(in), readRanges(in));
+      case COUNT_WITH_HASHES -> new CountWithHashes(in.u8(), in.all(ByteReader::u8), readRanges(in));
       case REAP -> ReapCodec.readStep(in);
       case MIGRATION -> MigrationCodec.readStep(in);
       case LEFTOVERS -> new StoreStep.Leftovers(readRanges(in), readPoint(in), in.i64(), in.intVarint());
@@ -286,6 +292,8 @@ final class StepCodec {
       case StoreAnswer.Merged merged -> writeMerged(merged, out.u8(MERGED));
       case StoreAnswer.Page page -> writePoint(page.next(), out.u8(PAGE).all(page.keys(), Key::write));
       case StoreAnswer.Counted counted -> out.u8(COUNTED).i64(counted.keys());
+      case StoreAnswer.Counts counts -> out.u8(COUNT_WITH_HASHES)
+          .all(counts.parts(), (part, to) -> BatchCodec.writeIds(part.hashes(), to.varint(part.keys())));
       case StoreAnswer.Failed failed -> out.u8(FAILED).u8(failed.cause().ordinal()).text(failed.reason());
       case ReapAnswer answered -> ReapCodec.write(answered, out.u8(FROM_REAPING));
       case MigrationAnswer answered -> MigrationCodec.write(answered, out.u8(OF_MIGRATION));
@@ -327,6 +335,8 @@ final class StepCodec {
       case MERGED -> readMerged(in);
       case PAGE -> new StoreAnswer.Page(in.all(Key::read), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());
+      case COUNT_WITH_HASHES ->
+        new StoreAnswer.Counts(in.all(part -> new StoreAnswer.Counts.Part(part.varint(), part.all(ByteReader::i64))));
       case CONFIRMED -> new StoreAnswer.Confirmed(in.bool());
       case FAILED -> new StoreAnswer.Failed(in.oneOf(StoreAnswer.Cause.values()), in.text());
       case OF_HINTS -> HintCodec.readAnswer(in);

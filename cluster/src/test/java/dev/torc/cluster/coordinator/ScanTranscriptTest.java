@@ -226,7 +226,7 @@ class ScanTranscriptTest extends Transcript {
 
   @Test
   void aFlushDeletesWhatAScanFinds() {
-    ask(new Request.Flush(0, ChosenLevels.NONE));
+    ask(new Request.Flush(0, ChosenLevels.MAJORITY));
     stores(2, page(ScanPoint.END, 0, 1));
     says(answers(3, page(ScanPoint.END, 1)), store(5, delete(0)), store(7, delete(1)));
     var gone = record("", 9, 1);
@@ -241,7 +241,7 @@ class ScanTranscriptTest extends Transcript {
 
   @Test
   void aFlushThatLeavesAKeyIsUncertain() {
-    ask(new Request.Flush(0, ChosenLevels.NONE));
+    ask(new Request.Flush(0, ChosenLevels.MAJORITY));
     stores(2, page(ScanPoint.END, 0, 1));
     answers(3, page(ScanPoint.END, 1));
     stores(5, stored(record("", 9, 1)));
@@ -254,7 +254,7 @@ class ScanTranscriptTest extends Transcript {
 
   @Test
   void aFlushThatDeletesNothingIsRefused() {
-    ask(new Request.Flush(0, ChosenLevels.NONE));
+    ask(new Request.Flush(0, ChosenLevels.MAJORITY));
     stores(2, page(ScanPoint.END, 0, 1));
     answers(3, page(ScanPoint.END, 1));
     stores(5, failed(StoreAnswer.Cause.DISK, "full"));

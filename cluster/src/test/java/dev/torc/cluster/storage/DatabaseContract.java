@@ -40,6 +40,21 @@ public abstract class DatabaseContract extends ReapContract {
   }
 
   @Test
+  void anOverwriteChangesTheHashOfItsRangeAndNoCount() {
+    var store = filled();
+    int slot = key(0, "a").slot();
+    var ranges = List.of(new SlotRange(0, slot - 1), new SlotRange(slot, slot),
+        new SlotRange(slot + 1, ALL.getLast().to()));
+    one(store, put(key(0, "a"), "first"));
+    var before = ((StoreAnswer.Counts) one(store, new CountWithHashes(0, List.of(0), ranges))).parts();
+    one(store, put(key(0, "a"), "second"));
+    var after = ((StoreAnswer.Counts) one(store, new CountWithHashes(0, List.of(0), ranges))).parts();
+    assertThat(after).startsWith(before.getFirst()).endsWith(before.getLast());
+    assertThat(after.get(1).hashes()).isNotEqualTo(before.get(1).hashes());
+    assertThat(after.stream().mapToLong(StoreAnswer.Counts.Part::keys).sum()).isEqualTo(51);
+  }
+
+  @Test
   void aScanAndACountKeepToTheirDatabase() {
     var store = filled();
     for (int database : DATABASES) {

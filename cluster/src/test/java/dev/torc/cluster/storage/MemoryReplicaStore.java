@@ -222,6 +222,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             }
             case StoreStep.Count count ->
               slots.marked(new StoreAnswer.Counted(count(count)), count.ranges(), 0, Slot.COUNT);
+            case CountWithHashes count -> count.answer(this, trees::hash, range -> count(count.database(), range));
             case SlotStep.Records listing -> slots.list(listing, records);
             case SlotStep.ReportLoss report -> new SlotAnswer.Lost(slots.needingProof().ranges());
             case SlotStep.AcceptLoss accept -> slots.accept(accept);
@@ -531,14 +532,20 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   }
 
   private long count(StoreStep.Count asked) {
-    return withValue().filter(key -> key.database() == asked.database() && covers(asked.ranges(), key.slot())).count();
+    return withValue(records).filter(key -> key.database() == asked.database() && covers(asked.ranges(), key.slot()))
+        .count();
+  }
+
+  private long count(int database, SlotRange range) {
+    return withValue(records.subMap(new Key(Bytes.EMPTY, range.from(), 0, 0),
+        new Key(Bytes.EMPTY, range.to() + 1, 0, 0))).filter(key -> key.database() == database).count();
   }
 
   private long keysIn(int slot) {
-    return withValue().filter(key -> key.slot() == slot).count();
+    return withValue(records).filter(key -> key.slot() == slot).count();
   }
 
-  private Stream<Key> withValue() {
+  private static Stream<Key> withValue(Map<Key, StoredRecord> records) {
     return records.entrySet().stream()
         .filter(entry -> entry.getValue().latest().filter(sibling -> !sibling.content().isTombstone()).isPresent())
         .map(Map.Entry::getKey);

@@ -134,7 +134,7 @@ final class MemorySlots implements SlotStates {
   StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, int first, int last) {
     return StoreAnswer.CatchingUp
         .ifAny(lackingSlots().filter(slot -> first <= slot && slot <= last)
-            .filter(slot -> wholeness(slot).isCatchingUp() && MemoryReplicaStore.covers(ranges, slot))
+            .filter(slot -> !wholeness(slot).isWhole() && MemoryReplicaStore.covers(ranges, slot))
             .mapToObj(this::wholeness), answer);
   }
 

@@ -2,6 +2,7 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
@@ -117,6 +118,12 @@ public final class MemoryTrees implements Trees {
       hash ^= among.contains(TreeNodes.slot(leaf.getKey())) ? leaf.getValue() : 0;
     }
     return hash;
+  }
+
+  long hash(int replicas, SlotRange slots) {
+    return leaves.getOrDefault(replicas, new TreeMap<>())
+        .subMap(TreeNodes.leaf(slots.from(), 0), TreeNodes.leaf(slots.to() + 1, 0)).values().stream()
+        .reduce(0L, (one, other) -> one ^ other);
   }
 
   @Override

@@ -144,6 +144,11 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
         new StoreStep.Count(0, SlotRange.ALL), new StoreStep.Scan(0, SlotRange.ALL, ScanPoint.START, 10))) {
       assertThat(one(store, step).hasLostSynced()).as(step.toString()).isTrue();
     }
+    one(store, new SlotStep.Complete(slot, 1, false));
+    assertThat(one(store, new StoreStep.Scan(0, SlotRange.ALL, ScanPoint.START, 10)).hasLostSynced())
+        .as("it has the records, but not the locks").isTrue();
+    assertThat(one(store, new CountWithHashes(0, List.of(0), List.of(range))))
+        .isEqualTo(new StoreAnswer.Counts(List.of(StoreAnswer.Counts.Part.UNKNOWN)));
     one(store, new SlotStep.Complete(slot, 1, true));
     one(store, new SlotStep.Gain(slot, true, 2));
     assertThat(one(store, new SlotStep.ReportLoss())).isEqualTo(lost);

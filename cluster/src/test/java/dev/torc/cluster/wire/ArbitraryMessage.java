@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
@@ -174,7 +175,9 @@ final class ArbitraryMessage {
       case 3 -> new StoreStep.Confirm(key(), storedRecord().version(), random.nextBoolean());
       case 4 -> new MigrationStep.ListOpen();
       case 5 -> new MigrationStep.Advance(key(), bytes());
-      default -> new StoreStep.Count(random.nextInt(Key.DATABASES), ranges());
+      default -> random.nextBoolean()
+          ? new StoreStep.Count(random.nextInt(Key.DATABASES), ranges())
+          : new CountWithHashes(random.nextInt(Key.DATABASES), list(() -> random.nextInt(8)), ranges());
     };
   }
 
@@ -243,7 +246,10 @@ final class ArbitraryMessage {
       case 2 -> new StoreAnswer.Merged(
           new StoreAnswer.Before(number(), number(), random.nextBoolean(), random.nextBoolean(), number()), counter());
       case 3 -> new StoreAnswer.Page(list(this::key), point());
-      case 4 -> new StoreAnswer.Counted(number());
+      case 4 -> random.nextBoolean()
+          ? new StoreAnswer.Counted(number())
+          : new StoreAnswer.Counts(
+              list(() -> new StoreAnswer.Counts.Part(random.nextInt(1 << 30), list(this::number))));
       case 5 -> new StoreAnswer.Confirmed(random.nextBoolean());
       case 6 -> new MigrationAnswer.Open(list(this::key), random.nextBoolean());
       case 7 -> new MigrationAnswer.Held(bytes(), storedRecord());

@@ -152,7 +152,7 @@ final class DataDirectory implements AutoCloseable {
     if (book.awaiting() > 0) {
       salvage.begin();
     }
-    slots.counts().replaceBy(incarnation.counts().orElse(null));
+    slots.loadCounts(incarnation.counts().orElse(null));
   }
 
   /** Unless the node is new, the mark of its loss is on disk before the database has a file. */

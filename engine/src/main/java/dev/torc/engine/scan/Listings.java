@@ -1,5 +1,6 @@
 package dev.torc.engine.scan;
 
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.HintAnswer.Tally;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapAnswer.Reported;
@@ -25,6 +26,7 @@ import dev.torc.engine.slot.SlotCounts;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.MalformedException;
+import java.util.List;
 import org.rocksdb.RocksDBException;
 
 /** Answers steps that read many committed keys. If the disk fails, the whole answer is an error. */
@@ -147,6 +149,19 @@ public final class Listings {
     return keys == SlotCounts.UNCOUNTED
         ? new Failed(Cause.COUNTING, "keys are being counted after an unclean stop")
         : database.book().marked(new Counted(keys), count.ranges(), ScanPoint.START, ScanPoint.END);
+  }
+
+  /** @param context knows whether the answer may lack writes */
+  public StoreAnswer counted(CountWithHashes count, StepContext context) {
+    var slots = database.slots();
+    long partition = slots.forest().partition();
+    if (slots.areKnown(count.ranges())) {
+      var answer = count.answer(context, slots.forest()::hash, range -> slots.keys(count.database(), List.of(range)));
+      if (partition == slots.forest().partition()) {
+        return answer;
+      }
+    }
+    return new Failed(Cause.COUNTING, "keys are being counted after an unclean stop or a change of N");
   }
 
   /**

@@ -16,9 +16,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * How many keys each slot holds in each database but 0, and how many of them expire. {@link SlotCounts} and
- * {@link SlotExpiries} count the keys of all databases, so the rest is in database 0. A database without a key takes no
- * memory. Only a slot's shard writes the slot; any thread reads it.
+ * How many keys each slot holds in each database, and how many of them expire. {@link SlotExpiries} counts those of all
+ * databases, so the rest expires in database 0. A database without a key takes no memory. Only a slot's shard writes
+ * the slot; any thread reads it.
  */
 public final class DatabaseCounts {
   /** The keys of one database in a slot. */
@@ -38,6 +38,8 @@ public final class DatabaseCounts {
     }
   }
 
+  /** The keys of database 0. A difference of the other counts would be wrong while a shard changes them. */
+  private final SlotCounts first = SlotCounts.zero();
   private final AtomicReferenceArray<Counts> databases = new AtomicReferenceArray<>(Key.LAST_DATABASE + 1);
 
   /**
@@ -78,6 +80,10 @@ public final class DatabaseCounts {
 
   /** Called by the slot's shard, if the slot is counted. */
   public void add(int database, int slot, long keys, Expiries change) {
+    if (database == 0) {
+      first.add(slot, keys);
+      return;
+    }
     var counts = counts(database);
     counts.keys.add(slot, keys);
     counts.expiring.add(slot, change.keys());
@@ -95,8 +101,20 @@ public final class DatabaseCounts {
     }
   }
 
-  /** The keys of these slots in a database that is not 0. */
+  /** @param all the keys of the slot in all databases, or {@link SlotCounts#UNCOUNTED}. The others have their counts */
+  void setFirst(int slot, long all) {
+    long rest = all;
+    for (int database = 1; database <= Key.LAST_DATABASE && rest > 0; database++) {
+      rest -= databases.get(database) instanceof Counts counts ? counts.keys.of(slot) : 0;
+    }
+    first.set(slot, Math.max(0, rest));
+  }
+
+  /** The keys of these slots in a database. */
   long keys(int database, List<SlotRange> ranges) {
+    if (database == 0) {
+      return first.sum(ranges);
+    }
     var counts = databases.get(database);
     return counts == null ? 0 : counts.keys.sum(ranges);
   }

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
@@ -80,6 +81,12 @@ public final class HashForest implements Trees {
   public long hash(int replicas, int node, SlotSet among) {
     var tree = replicas < TREES ? trees.get(replicas) : null;
     return tree == null ? 0 : tree.hash(node, among);
+  }
+
+  /** The hash of all records with this N in the slots. */
+  public long hash(int replicas, SlotRange slots) {
+    var tree = replicas < TREES ? trees.get(replicas) : null;
+    return tree == null ? 0 : tree.hash(slots);
   }
 
   @Override

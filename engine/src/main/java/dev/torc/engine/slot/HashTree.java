@@ -1,6 +1,7 @@
 package dev.torc.engine.slot;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -19,7 +20,7 @@ final class HashTree {
   void change(int leaf, long difference) {
     leaves.setOpaque(leaf, leaves.getPlain(leaf) ^ difference);
     int slot = leaf / LEAVES;
-    slots.setOpaque(slot, slots.getPlain(slot) ^ difference);
+    slots.setRelease(slot, slots.getPlain(slot) ^ difference);
   }
 
   /** @param leaf counted from 0 */
@@ -49,6 +50,14 @@ final class HashTree {
     }
     for (int slot = first / LEAVES; slot < (first + count) / LEAVES; slot++) {
       hash ^= among.contains(slot) ? slots.getOpaque(slot) : 0;
+    }
+    return hash;
+  }
+
+  long hash(SlotRange range) {
+    long hash = 0;
+    for (int slot = range.from(); slot <= range.to(); slot++) {
+      hash ^= slots.getAcquire(slot);
     }
     return hash;
   }

@@ -306,14 +306,14 @@ public final class SlotBook implements SlotStates {
     return records || promises ? new Wholeness(parse(mark).since(), records, promises) : Wholeness.WHOLE;
   }
 
-  /** The answer, marked as partial if one of these slots lacks records. */
+  /** The answer, marked as partial if one of these slots lacks records, or the locks of committed batches. */
   public StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, ScanPoint from, ScanPoint to) {
     if (!isCatchingUp()) {
       return answer;
     }
     return StoreAnswer.CatchingUp.ifAny(ranges.stream()
         .flatMapToInt(it -> IntStream.rangeClosed(Math.max(from.slot(), it.from()), Math.min(to.slot(), it.to())))
-        .mapToObj(this::wholeness).filter(Wholeness::isCatchingUp), answer);
+        .mapToObj(this::wholeness).filter(it -> !it.isWhole()), answer);
   }
 
   /** Writes the state of a slot that does not wait for salvage, or no longer does. */

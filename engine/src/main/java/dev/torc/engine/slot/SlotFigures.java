@@ -66,6 +66,7 @@ public final class SlotFigures {
   public void store(int slot, boolean isAll, SlotKnowledge slots) {
     var forest = slots.forest();
     slots.databases().set(slot, databases);
+    slots.databases().setFirst(slot, keys);
     slots.counts().set(slot, keys);
     slots.expiries().set(slot, expiries);
     for (int replicas = 0; replicas < leaves.length; replicas++) {

@@ -1,6 +1,7 @@
 package dev.torc.engine.slot;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
@@ -44,22 +45,32 @@ public final class SlotKnowledge {
 
   /** As {@link #keys}, in all databases that clients see. Elements and scripts are records of other databases. */
   public long keysOfClients(List<SlotRange> ranges) {
-    return keysBelow(Key.DATABASES, ranges);
+    return counts.sum(ranges) == SlotCounts.UNCOUNTED
+        ? SlotCounts.UNCOUNTED
+        : IntStream.range(0, Key.DATABASES).mapToLong(it -> databases.keys(it, ranges)).sum();
   }
 
   /** The keys of a database in these slots; {@link SlotCounts#UNCOUNTED} if one of them is not counted yet. */
   public long keys(int database, List<SlotRange> ranges) {
-    if (database == 0) {
-      return keysBelow(1, ranges);
-    }
     return counts.sum(ranges) == SlotCounts.UNCOUNTED ? SlotCounts.UNCOUNTED : databases.keys(database, ranges);
   }
 
-  /** The keys in all databases with a lower number. */
-  private long keysBelow(int database, List<SlotRange> ranges) {
-    long all = counts.sum(ranges);
-    long others = IntStream.rangeClosed(database, Key.LAST_DATABASE).mapToLong(it -> databases.keys(it, ranges)).sum();
-    return all == SlotCounts.UNCOUNTED ? all : Math.max(0, all - others);
+  /** Whether the slots have their counts and trees. */
+  public boolean areKnown(List<SlotRange> ranges) {
+    return ranges.stream().flatMapToInt(it -> IntStream.rangeClosed(it.from(), it.to()))
+        .allMatch(slot -> counts.isCounted(slot) && forest.isBuilt(slot));
+  }
+
+  /**
+   * Called before the shards use this opening, when the counts of the databases are loaded.
+   *
+   * @param saved null if no slot is counted
+   */
+  public void loadCounts(SlotCounts saved) {
+    counts.replaceBy(saved);
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      databases.setFirst(slot, counts.of(slot));
+    }
   }
 
   /** How many of the {@link #keys} expire, and when. None if one of the slots is not counted yet. */

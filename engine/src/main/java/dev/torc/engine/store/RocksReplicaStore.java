@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ExpiryListener;
@@ -496,6 +497,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       case StoreStep.Leftovers left -> listings.leftovers(left, tables);
       case MigrationStep migration -> database.formerStates().perform(migration, tables);
       case Count count -> listings.counted(count);
+      case CountWithHashes count -> listings.counted(count, this);
       case Compare compare -> listings.compared(compare);
       case Digests digests -> listings.digests(digests, tables);
       case TreeStep.Divide divide -> divide.apply(listings.digests(divide.part(), tables));

@@ -117,7 +117,7 @@ public final class SlotRebuild {
     long difference = RecordHash.of(key, before) ^ RecordHash.of(key, now);
     int replicas = partition.of(key);
     var expiring = Expiries.change(before, now);
-    if (key.database() != 0 && counts.isCounted(key.slot())) {
+    if (counts.isCounted(key.slot())) {
       known.databases().add(key.database(), key.slot(), delta, expiring);
     }
     if (delta != 0 && counts.isCounted(key.slot())) {

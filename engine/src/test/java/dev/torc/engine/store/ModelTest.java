@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreStep;
@@ -69,6 +70,10 @@ class ModelTest {
     var now = Scratch.NOW;
     for (int i = 0; i < BATCHES; i++) {
       var steps = batch(random, now);
+      if (!database.slots().forest().isComplete()) {
+        // Only background work builds the trees after a loss.
+        steps.removeIf(CountWithHashes.class::isInstance);
+      }
       assertThat(disk.perform(steps, now)).as("batch %d of seed %d", i, seed).isEqualTo(memory.perform(steps, now));
       now = now.plus(random.nextInt(20));
       if (random.nextInt(4) == 0) {
@@ -113,6 +118,7 @@ class ModelTest {
       case 6 -> new StoreStep.Fetch(key, random.nextInt(100), random.nextBoolean());
       case 7 ->
         new StoreStep.Scan(database(random), ranges, new ScanPoint(random.nextInt(16_384), 0), random.nextInt(20) + 1);
+      case 9 -> new CountWithHashes(random.nextBoolean() ? OTHER : 0, List.of(0), ranges);
       case 8 -> new StoreStep.Count(random.nextBoolean() ? OTHER : 0, ranges);
       default -> new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT, true);
     };

@@ -2,6 +2,7 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
@@ -66,6 +67,7 @@ final class StoreLinks {
       case StoreStep.FetchRange range -> range.key().slot();
       case StoreStep.Scan scan -> scan.from().slot();
       case StoreStep.Count count -> 0;
+      case CountWithHashes count -> 0;
       case MigrationStep step -> 0;
       case StoreStep.Leftovers left -> left.from().slot();
       case ReapStep step -> step.key().slot();

@@ -111,7 +111,7 @@ final class FetchCoordination extends CompositeCoordination {
             new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE,
                 keys.pattern(), listingLevel(context)),
             target);
-        case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
+        case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL, true), target);
       }
     }
   }
@@ -124,7 +124,7 @@ final class FetchCoordination extends CompositeCoordination {
   /** A local level is that of the client's data centre, which may not be this node's. */
   private Level listingLevel(EventContext context) {
     var levels = owner.request.levels();
-    var level = levels.read().orElse(Level.QUORUM);
+    var level = levels.read().filter(it -> !Level.QUORUM.equals(it)).orElse(Level.STRONG);
     return level.isLocal() && !levels.dataCenter().equals(context.ring().dataCenter(context.self()))
         ? Level.EACH_QUORUM
         : level;

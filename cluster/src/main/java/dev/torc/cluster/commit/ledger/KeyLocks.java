@@ -4,7 +4,9 @@ import dev.torc.cluster.batch.HashedKeys;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.CountWithHashes;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -83,7 +85,7 @@ public final class KeyLocks {
     var before = new TreeMap<Integer, StoreAnswer.Locked>();
     for (int i = 0; i < steps.size() && !locks.isEmpty(); i++) {
       var step = EpochStep.within(steps.get(i));
-      if ((step instanceof StoreStep.Scan || step instanceof StoreStep.Count)
+      if ((step instanceof StoreStep.Scan || step instanceof StoreStep.Count || step instanceof CountWithHashes)
           && beside(step, new StoreAnswer.Counted(0), now) instanceof StoreAnswer.Locked locked) {
         before.put(i, locked);
       }
@@ -120,6 +122,7 @@ public final class KeyLocks {
       case StoreStep.FetchRange it -> marked(answer, batches(it.key()), false);
       case StoreStep.Scan it -> marked(answer, batches(it.ranges()), false);
       case StoreStep.Count it -> marked(answer, batches(it.ranges()), false);
+      case CountWithHashes it -> marked(answer, batches(it.ranges()), false);
       default -> answer;
     };
   }
@@ -135,10 +138,11 @@ public final class KeyLocks {
   }
 
   private List<Long> batches(List<SlotRange> ranges) {
+    var slots = SlotSet.of(ranges);
     return locks.containsKey(ANY_KEY)
         ? UNKNOWN
         : Stream.concat(
-            locks.entrySet().stream().filter(it -> ranges.stream().anyMatch(range -> range.covers(it.getKey().slot())))
+            locks.entrySet().stream().filter(it -> slots.contains(it.getKey().slot()))
                 .flatMap(it -> it.getValue().batches().stream()),
             wide().stream()
                 .filter(it -> ranges.stream().anyMatch(range -> range.covers(it.writtenSlots.nextSetBit(range.from()))))

@@ -18,8 +18,8 @@ import java.util.List;
 
 /**
  * {@code FLUSHALL} and {@code FLUSHDB}: scans the cluster page by page and deletes each key by a tombstone, at a
- * majority or at its higher level. Dropping the files would be faster, but a replica that is down would bring all keys
- * back when it returns.
+ * majority or at its higher level. If nothing names a level, a batch writes it, so that it tears no concurrent write.
+ * Dropping the files would be faster, but a replica that is down would bring all keys back when it returns.
  */
 public final class FlushCoordination extends CompositeCoordination {
   private static final int PAGE = 256;
@@ -85,7 +85,8 @@ public final class FlushCoordination extends CompositeCoordination {
   }
 
   private void delete(Key key, EventContext context) {
-    var level = withMajority(context.requirements().of(key.bytes(), flush.levels()).write().level(), key, context);
+    var requirement = context.requirements().of(key.bytes(), flush.levels());
+    var level = requirement.isAuto() ? Level.STRONG : withMajority(requirement.write().level(), key, context);
     context.write(context.requirements().write(key, Content.TOMBSTONE, level), new ReplyTarget.Part(this));
   }
 

@@ -14,17 +14,20 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * One page of a scan. A single replica may lack a write that the others acknowledged, so its keys are not enough. A
  * quorum of each key's replicas lists them ({@link ScanQuorums}). The page is their union, up to the point that all of
- * them have reached.
+ * them have reached. So it may have a key whose deletion one of them lacks. At {@code STRONG} it has none: a key that
+ * only some of them list goes to a {@link DisputedKeysCoordination}.
  *
  * <p>
  * Slots with the same replicas form a group and are listed together, in slot order. If the page is still short, the
@@ -43,6 +46,7 @@ public final class ScanCoordination extends Coordination {
   private final Request.Scan scan;
   private final boolean withHidden;
   private final TreeSet<Key> found = new TreeSet<>();
+  private final List<Key> disputed = new ArrayList<>();
   private ScanPoint from;
   private ScanPoint groupEnd = ScanPoint.END;
   private ScanPoint reached;
@@ -51,7 +55,8 @@ public final class ScanCoordination extends Coordination {
   private Ring chosenBy;
   private ScanQuorums answers;
   private List<SlotRange> group = List.of();
-  private List<Key> page = new ArrayList<>();
+  /** The keys of the group, each with the number of replicas that have listed it. */
+  private final TreeMap<Key, Integer> page = new TreeMap<>();
 
   private int groups;
   private long lateAtMillis;
@@ -81,7 +86,7 @@ public final class ScanCoordination extends Coordination {
     }
     groups++;
     answers = new ScanQuorums(replicaSets(chosenBy), scan.level(), context);
-    page = new ArrayList<>();
+    page.clear();
     reached = groupEnd;
     var refusal = answers.unreachable();
     if (refusal.isPresent()) {
@@ -89,6 +94,10 @@ public final class ScanCoordination extends Coordination {
       return;
     }
     askNext(false, context);
+    awaitAnswers(context);
+  }
+
+  private void awaitAnswers(EventContext context) {
     long lateAfter = hedgeMillis(answers.asked(), 0, context);
     lateAtMillis = context.now().steadyMillis() + lateAfter;
     context.wakeAfter(this, lateAfter);
@@ -103,8 +112,7 @@ public final class ScanCoordination extends Coordination {
     answers.onAnswer(replica);
     var next = listed.next().isEnd() ? groupEnd : listed.next();
     reached = next.compareTo(reached) < 0 ? next : reached;
-    page.addAll(
-        counts.size() == 1 ? listed.keys() : listed.keys().stream().filter(it -> holds(replica, it, context)).toList());
+    listed.keys().stream().filter(key -> holds(replica, key, context)).forEach(key -> page.merge(key, 1, Integer::sum));
     if (answers.isReached()) {
       onPage(context);
     }
@@ -112,7 +120,8 @@ public final class ScanCoordination extends Coordination {
 
   /** A replica for a greater N may have a copy that a move has left behind. */
   private boolean holds(NodeId replica, Key key, EventContext context) {
-    return chosenBy.preferenceList(key.slot(), context.requirements().replicas(key)).contains(replica);
+    return counts.size() == 1
+        || chosenBy.preferenceList(key.slot(), context.requirements().replicas(key)).contains(replica);
   }
 
   @Override
@@ -140,6 +149,9 @@ public final class ScanCoordination extends Coordination {
     if (context.now().steadyMillis() >= lateAtMillis) {
       lateAtMillis = Long.MAX_VALUE;
       askNext(true, context);
+      if (answers.hasUnasked()) {
+        awaitAnswers(context);
+      }
     }
   }
 
@@ -149,13 +161,16 @@ public final class ScanCoordination extends Coordination {
       conclude(context);
       return;
     }
-    finish(answers.tooFewAnswers(within(context)), context);
+    if (!allowForStarvation(List.copyOf(answers.replicas()), context)) {
+      finish(answers.tooFewAnswers(within(context)), context);
+    }
   }
 
   private void onPage(EventContext context) {
-    for (var key : page) {
-      if (reached.isBehind(key)) {
-        found.add(key);
+    for (var key : page.sequencedKeySet().stream().takeWhile(reached::isBehind).toList()) {
+      found.add(key);
+      if (isStrong() && page.get(key) < answers.answered().stream().filter(it -> holds(it, key, context)).count()) {
+        disputed.add(key);
       }
     }
     from = reached;
@@ -165,6 +180,11 @@ public final class ScanCoordination extends Coordination {
     } else {
       conclude(context);
     }
+  }
+
+  /** A read cannot tell whether a key has hidden values or siblings. */
+  private boolean isStrong() {
+    return Level.STRONG.equals(scan.level()) && !withHidden && scan.database() != StoreStep.SIBLINGS;
   }
 
   /** Whether the next page would begin after the start of this one. */
@@ -230,6 +250,13 @@ public final class ScanCoordination extends Coordination {
 
   private void conclude(EventContext context) {
     var next = from.atCursor();
-    finish(new Outcome.Listed(found.stream().takeWhile(next::isBehind).toList(), next), context);
+    var listed = new Outcome.Listed(found.stream().takeWhile(next::isBehind).toList(), next);
+    var toRead = disputed.stream().takeWhile(next::isBehind).toList();
+    if (toRead.isEmpty()) {
+      finish(listed, context);
+    } else {
+      context.end(this);
+      context.open(new DisputedKeysCoordination(listed, toRead, target()));
+    }
   }
 }

@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The replicas that list one group of slots. Keys with different N have different replicas there, and each of these
- * sets must reach the level. The smaller sets lie within the larger ones, so most answers count in several. A local
- * level needs its own quorum beside the majority, because a write may be on either of them alone.
+ * The replicas that list or count a group of slots. Keys with different N have different replicas there, and each of
+ * these sets must reach the level. The smaller sets lie within the larger ones, so most answers count in several. A
+ * local level needs its own quorum beside the majority, because a write may be on either of them alone.
  */
 final class ScanQuorums {
   private record Holders(ReplicaOrder order, Level level, Quorum quorum) {
@@ -58,6 +58,17 @@ final class ScanQuorums {
     sets.add(new Holders(order, level, Quorum.of(level, order.nodes(), owners, context.ring())));
   }
 
+  /** Also those that are down. */
+  Set<NodeId> replicas() {
+    var replicas = new TreeSet<NodeId>();
+    sets.forEach(set -> replicas.addAll(set.order.nodes()));
+    return replicas;
+  }
+
+  Set<NodeId> answered() {
+    return answered;
+  }
+
   Set<NodeId> asked() {
     return asked;
   }
@@ -85,6 +96,10 @@ final class ScanQuorums {
       }
     }
     return next;
+  }
+
+  boolean hasUnasked() {
+    return sets.stream().anyMatch(set -> !asked.containsAll(set.live()));
   }
 
   void onAnswer(NodeId replica) {
