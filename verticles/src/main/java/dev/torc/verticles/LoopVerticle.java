@@ -179,6 +179,7 @@ final class LoopVerticle extends VerticleBase {
       case COUNTED -> node.clients().polls().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
+      case STAND_IN -> node.shared().scanScope().onStandIn(it);
       case MASTERS -> node.sentinel().onGossip(it.text());
       case PRESENCE -> Polls.answer(it, Bytes.EMPTY, node.shared());
       case RECEIPT -> witnesses.onNotice(it, commands.receipts());

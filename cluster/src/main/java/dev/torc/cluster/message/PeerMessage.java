@@ -122,7 +122,9 @@ public sealed interface PeerMessage {
     /** The answer to it: entries that were added to such streams. */
     ENTRIES,
     /** A question that is answered when a changed setting is in force at the receiver. From format 5 on. */
-    SETTING;
+    SETTING,
+    /** The slot map of the sender announces these slots at the receiver, unlike usual. From format 7 on. */
+    STAND_IN;
 
     /** Whether notices with such subjects arrive in their order, whatever their sizes are. */
     public boolean keepsOrder() {

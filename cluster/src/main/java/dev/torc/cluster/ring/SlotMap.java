@@ -2,6 +2,8 @@ package dev.torc.cluster.ring;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -65,6 +67,20 @@ public record SlotMap(List<Entry> entries) {
   /** The slots that are announced at the node, ascending. Neighbours are joined. */
   public List<SlotRange> ranges(NodeId node) {
     return entries.stream().filter(entry -> entry.node().equals(node)).map(Entry::range).toList();
+  }
+
+  /** For each node, the slots that are announced there although it is not their first replica in its centre. */
+  public Map<NodeId, List<SlotRange>> standIns(Ring ring) {
+    var standIns = new TreeMap<NodeId, List<SlotRange>>();
+    for (var range : ring.ranges()) {
+      var node = node(range.from());
+      var usual = ring.preferenceList(range.from()).nodes().stream()
+          .filter(replica -> ring.dataCenter(replica).equals(ring.dataCenter(node))).findFirst();
+      if (usual.filter(node::equals).isEmpty()) {
+        range.appendTo(standIns.computeIfAbsent(node, any -> new ArrayList<>()));
+      }
+    }
+    return standIns;
   }
 
   /** The map must not be empty. */

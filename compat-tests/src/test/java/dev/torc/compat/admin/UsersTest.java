@@ -124,7 +124,7 @@ class UsersTest {
     Requirement.check(client.isInstalled(), client + " is not installed; .ci/run installs it");
     var found = client.runAs("shop", SECRET + "2", cluster.ports(), "shop:" + client, 20);
     assertThat(found.failed()).isEmpty();
-    assertThat(found.scanned()).isEqualTo(20);
+    assertThat(found.different()).isEqualTo(20);
     assertThat(client.runAs("shop", SECRET + "2", cluster.ports(), "other:" + client, 2).failed()).hasSize(2)
         .allMatch(error -> error.contains("NOPERM") || error.contains("permissions"));
   }

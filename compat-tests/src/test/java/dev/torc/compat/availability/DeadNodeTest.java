@@ -120,9 +120,9 @@ class DeadNodeTest {
 
   @ParameterizedTest
   @EnumSource
-  void eachKeyIsCountedAndScannedOnceWithoutIt(ClusterWork client) {
+  void eachKeyIsCountedOnceAndScannedWithoutIt(ClusterWork client) {
     var seen = WHEN_DOWN.get(client);
-    assertThat(List.of(seen.size(), seen.scanned(), seen.different())).containsOnly((long) KEYS);
+    assertThat(List.of(seen.size(), seen.different())).containsOnly((long) KEYS);
   }
 
   @Test

@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * Commands about keys that they do not name, in the selected database. KV.SIZE, KV.SCAN and the flushes cover the whole
  * cluster. DBSIZE, KEYS, SCAN and RANDOMKEY do so at the client port. At the port for cluster clients they cover only
- * the slots that are announced at the node.
+ * the slots that are announced at the node, and SCAN also those of the last ten minutes.
  */
 public sealed interface KeyspaceCommand extends Command {
   /** How many databases clients can select. */

@@ -49,6 +49,7 @@ import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.server.ServerCommands;
 import dev.torc.verticles.gossip.ClusterView;
+import dev.torc.verticles.gossip.SharedScanScope;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.NodeMemory;
 import io.vertx.core.Context;
@@ -64,6 +65,7 @@ public final class CommandRunner implements CommandHandler {
   private final ExplainCommand explains;
   private final SessionCommands sessions;
   private final KeyspaceCommands keyspace;
+  private final SharedScanScope scanScope;
   private final WaitCommands waits;
   private final Supplier<ClusterView> view;
   private final PolicyCommands policies;
@@ -105,6 +107,7 @@ public final class CommandRunner implements CommandHandler {
     this.explains = new ExplainCommand(shell, requests.requirements(), node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis(), node::wallMillis);
     this.keyspace = new KeyspaceCommands(requests, config.client().outputLimitBytes());
+    this.scanScope = node.shared().scanScope();
     this.policies = new PolicyCommands(requests, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive,
         new LossCommand(vertx, node, shell));
@@ -149,7 +152,8 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand request -> run(request, connection, by, reply);
       case KeyspaceCommand.Wait request -> waits.run(request, by.writes(), connection::isLeaving, reply);
       case KeyspaceCommand.WaitAof request -> waits.run(request, by.writes(), connection::isLeaving, reply);
-      case KeyspaceCommand request -> keyspace.run(request, connection.session().scope().slots(view.get()), by, reply);
+      case KeyspaceCommand request ->
+        keyspace.run(request, connection.session().scope().slots(request, view.get(), scanScope), by, reply);
       case ServerCommand request -> server.run(request, connection, by, reply);
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);

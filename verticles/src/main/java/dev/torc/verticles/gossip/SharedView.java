@@ -33,6 +33,7 @@ public final class SharedView {
   private final List<Follower> followers = new CopyOnWriteArrayList<>();
   private final ClusterKey key;
   private final LinkReports links = new LinkReports();
+  private final SharedScanScope scanScope = new SharedScanScope(this::post);
   private volatile ClusterView current;
   private volatile CouncilState council = CouncilState.NONE;
   private volatile Judged judged;
@@ -58,6 +59,10 @@ public final class SharedView {
 
   public LinkReports links() {
     return links;
+  }
+
+  public SharedScanScope scanScope() {
+    return scanScope;
   }
 
   public ClusterView current() {

@@ -62,6 +62,7 @@ final class ViewBuilder {
     this.users = shared.current().users();
     this.self = gossiper.self();
     this.members = gossiper.members();
+    shared.scanScope().begin(self.id(), hasTopology);
   }
 
   /** Whether the members are on the disk now. Until then, no other node receives them, not even on request. */
@@ -155,8 +156,10 @@ final class ViewBuilder {
     logFormat();
     reviewKey();
     var alive = members.stream().map(Member::id).filter(gossiper::alive).toList();
-    shared.publish(new ClusterView(self, members, gossiper.formed() ? ring : Ring.empty(), alive,
-        trustsClock, policies, gossiper.health(now).withUnconnected(unconnected()), balances, users));
+    var view = new ClusterView(self, members, gossiper.formed() ? ring : Ring.empty(), alive,
+        trustsClock, policies, gossiper.health(now).withUnconnected(unconnected()), balances, users);
+    shared.scanScope().onView(view, now);
+    shared.publish(view);
   }
 
   void reviewKey() {

@@ -36,8 +36,12 @@ public final class ClusterReplies {
     this.announceReplicas = announceReplicas;
   }
 
-  /** The state comes first: node-redis 4 reads the lines by their number. */
-  public RespValue info() {
+  /**
+   * The state comes first: node-redis 4 reads the lines by their number.
+   *
+   * @param epoch of this node's {@link dev.torc.cluster.ring.ScanScope}
+   */
+  public RespValue info(long epoch) {
     var current = view.get();
     int nodes = current.ring().members().size();
     int assigned = current.isFormed() ? Slot.COUNT : 0;
@@ -46,7 +50,7 @@ public final class ClusterReplies {
             "cluster_slots_assigned:" + assigned, "cluster_slots_ok:" + assigned, "cluster_slots_pfail:0",
             "cluster_slots_fail:0",
             "cluster_known_nodes:" + Math.max(1, current.members().size()), "cluster_size:" + nodes,
-            "cluster_current_epoch:1", "cluster_my_epoch:1",
+            "cluster_current_epoch:" + epoch, "cluster_my_epoch:" + epoch,
             "cluster_stats_messages_sent:0", "cluster_stats_messages_received:0",
             "total_cluster_links_buffer_limit_exceeded:0", "cluster_enabled:1", ""));
   }

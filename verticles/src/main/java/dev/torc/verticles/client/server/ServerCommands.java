@@ -168,7 +168,7 @@ public final class ServerCommands {
         yield RespValue.OK;
       }
       case ServerCommand.ConfigRewrite rewrite -> RespValue.error("ERR The server is running without a config file");
-      case ServerCommand.ClusterInfo clusterInfo -> cluster.info();
+      case ServerCommand.ClusterInfo clusterInfo -> cluster.info(node.shared().scanScope().current().epoch());
       case ServerCommand.ClusterMyId id -> cluster.myId();
       case ServerCommand.ClusterMyShardId id -> cluster.myId();
       case ServerCommand.ClusterNodes nodes -> cluster.nodes(end);
