@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
@@ -54,7 +55,7 @@ final class OneServerSimulation {
    * @param hasMoved whether a slot with keys has had other owners
    */
   record Result(int nodes, Map<Invariant, String> broken, List<String> trace, OneServerWorkload.Tally tally,
-      List<Fault> faults, boolean hasMoved) {}
+      int listings, List<Fault> faults, boolean hasMoved) {}
 
   private static final class SeveralLoops extends Mutant {
     @Override
@@ -95,10 +96,11 @@ final class OneServerSimulation {
     IntStream.range(0, CLIENTS).forEach(number -> new Client(number).go());
     kernel.runUntil(cluster.config().activeMillis());
     var tally = workload.tally();
+    int listings = workload.listings();
     end();
     workload.violation().ifPresent(it -> cluster.violations().report(Invariant.IS_ONE_SERVER, it));
-    return new Result(cluster.nodes().size(), cluster.violations().found(), kernel.trace(), tally, nemesis.performed(),
-        OneServerWorkload.slots().stream().anyMatch(cluster::hasMoved));
+    return new Result(cluster.nodes().size(), cluster.violations().found(), kernel.trace(), tally, listings,
+        nemesis.performed(), OneServerWorkload.slots().stream().anyMatch(cluster::hasMoved));
   }
 
   private void start() {
@@ -122,8 +124,11 @@ final class OneServerSimulation {
     }
     new QuietEnd(cluster, List.of(), List.of(), List.of()).heal();
     await("the clients end", () -> busyClients == 0);
-    IntStream.range(0, workload.groups()).forEach(group -> new Client(CLIENTS + group).readFinally(group));
+    IntStream.range(0, workload.groups()).forEach(group -> new Client(CLIENTS + group)
+        .insist(client -> workload.finalRead(client, group)));
     await("all keys are read", () -> busyClients == 0);
+    new Client(CLIENTS).insist(workload::finalCount);
+    await("all keys are counted", () -> busyClients == 0);
   }
 
   private void await(String what, BooleanSupplier isDone) {
@@ -160,13 +165,14 @@ final class OneServerSimulation {
       }
     }
 
-    void readFinally(int group) {
-      Runnable again = () -> kernel.after(STEP_MILLIS, () -> readFinally(group));
+    /** Repeats a pipeline until it has results. */
+    void insist(IntFunction<List<Exchange>> pipelineOfClient) {
+      Runnable again = () -> kernel.after(STEP_MILLIS, () -> insist(pipelineOfClient));
       if (!connect(Port.CLIENT)) {
         again.run();
         return;
       }
-      var pipeline = workload.finalRead(number, group);
+      var pipeline = pipelineOfClient.apply(number);
       send(pipeline, () -> {
         if (workload.hasResults(pipeline)) {
           busyClients--;

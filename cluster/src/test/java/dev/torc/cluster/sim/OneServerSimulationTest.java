@@ -50,6 +50,7 @@ class OneServerSimulationTest {
     System.out.println(results.size() + " runs with " + nodes + " nodes: " + tally);
     assertThat(tally.results()).as("results").isGreaterThan(tally.failed());
     assertThat(tally.uncertain()).as("uncertain replies").isPositive();
+    assertThat(results.stream().mapToInt(Result::listings).sum()).as("listings of keys").isPositive();
     var faults = results.stream().flatMap(it -> it.faults().stream()).toList();
     assertThat(faults).anyMatch(it -> it instanceof Fault.Stop stop && stop.powerFails())
         .anyMatch(it -> it instanceof Fault.Stop stop && !stop.powerFails());

@@ -19,6 +19,8 @@ public final class Exchange {
   private final long sentAt;
   private SimReply reply = SimReply.LOST;
   private long answeredAt = Long.MAX_VALUE;
+  /** For a reader. */
+  private String remark;
 
   /**
    * @param lines as for {@link SimPrograms}; several are a transaction
@@ -37,6 +39,16 @@ public final class Exchange {
     this.onlyReads = SimPrograms.onlyReads(work);
     this.sentAt = sentAt;
     this.earlier = pipeline.stream().filter(other -> port.keepsOrder(other, this)).toList();
+    this.remark = earlier.isEmpty() ? "" : " (pipelined)";
+  }
+
+  /** What a listing that has begun with this exchange says about one key. It follows only these writes. */
+  Exchange asRead(String key, boolean exists, List<Exchange> writes, long endedAt) {
+    var read = new Exchange(client, Port.CLIENT, List.of("EXISTS " + key), List.of(key), writes,
+        writes.stream().mapToLong(Exchange::sentAt).max().orElse(0));
+    read.onReply(new SimReply(exists ? ":1" : ":0"), endedAt);
+    read.remark = " (by " + lines.getFirst() + " at " + sentAt + ")";
+    return read;
   }
 
   /** The commands, without MULTI and EXEC. A script has its name in {@link SimPrograms} in place of its text. */
@@ -98,6 +110,6 @@ public final class Exchange {
 
   @Override
   public String toString() {
-    return (isTransaction() ? "MULTI " + lines : lines.getFirst()) + (earlier.isEmpty() ? "" : " (pipelined)");
+    return (isTransaction() ? "MULTI " + lines : lines.getFirst()) + remark;
   }
 }

@@ -30,6 +30,7 @@ final class KeyGroup {
   private static final int LARGE_EVERY = 40;
   private static final int TRANSACTION_EVERY = 8;
 
+  private final int number;
   private final RandomGenerator random;
   private final RandomCommands commands;
   private final List<String> forms;
@@ -40,6 +41,7 @@ final class KeyGroup {
 
   /** @param padding makes a value large */
   KeyGroup(int number, RandomGenerator random, String padding) {
+    this.number = number;
     this.random = random;
     var kinds = new StringBuilder("s").append(KINDS.charAt(number % KINDS.length()));
     random.ints(random.nextInt(3), 0, KINDS.length()).mapToObj(kind -> KINDS.substring(kind, kind + 1))
@@ -56,6 +58,11 @@ final class KeyGroup {
 
   List<String> keys() {
     return List.copyOf(keys.values());
+  }
+
+  /** It matches only the keys of this group. */
+  String pattern() {
+    return "*:" + number;
   }
 
   List<Exchange> history() {

@@ -42,6 +42,15 @@ class OneServerOracleTest {
       return answer(send(Port.CLIENT, command), reply);
     }
 
+    /** KEYS returns these keys. */
+    History list(String... found) {
+      var keys = send(Port.CLIENT, "KEYS *");
+      answer(keys, "*" + found.length);
+      all.remove(keys.getFirst());
+      all.addAll(Listings.asReads(keys.getFirst(), keys.getFirst(), KEYS, List.of(found), all));
+      return this;
+    }
+
     void isAccepted() {
       assertThat(OneServerOracle.judge(all)).isInstanceOf(Verdict.Linearizable.class);
     }
@@ -168,6 +177,19 @@ class OneServerOracleTest {
   void aCommandWithoutAResultDoesNotLoosenTheOrderOfTheOthers() {
     pipeline(OK, UNCERTAIN, OK).call("GET a", "$1 3").isAccepted();
     pipeline(OK, UNCERTAIN, OK).call("GET a", "$1 1").isRejected();
+  }
+
+  @Test
+  void aListingReflectsEachAcknowledgedWrite() {
+    after("MSET a 1 b 1", OK).call("DEL a", ":1").list("b").isAccepted();
+    after("MSET a 1 b 1", OK).call("DEL a", ":1").list("a", "b").isRejected();
+    after("MSET a 1 b 1", OK).call("DEL a", ":1").list().isRejected();
+  }
+
+  @Test
+  void aListingIsNotOneStepButShowsNoRefusedWrite() {
+    readsDuring("MSET a 1 b 1").call("GET a", "$1 1").list("b").isAccepted();
+    after("MSET a 1 b 1", "-NOREPLICAS too few").list("b").isRejected();
   }
 
   /** Sets the key to 1, 2, and so on. */

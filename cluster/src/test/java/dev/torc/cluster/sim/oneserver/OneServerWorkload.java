@@ -30,6 +30,7 @@ public final class OneServerWorkload {
   /** So many of the latest groups get writes. */
   private static final int WRITTEN_GROUPS = 3;
   private static final int OLD_GROUP_EVERY = 6;
+  private static final int LISTING_EVERY = 16;
   private static final char PADDING = '_';
 
   /**
@@ -51,6 +52,8 @@ public final class OneServerWorkload {
   private final LongSupplier millis;
   private final String padding;
   private final List<KeyGroup> groups = new ArrayList<>();
+  private final Listings listings = new Listings();
+  private List<Exchange> finalCount = List.of();
   private Tally tally = new Tally(0, 0, 0);
   private long lastTime;
 
@@ -71,11 +74,28 @@ public final class OneServerWorkload {
 
   /** The next pipeline of a client, which counts as sent. Half of them are a single exchange. */
   public synchronized List<Exchange> next(int client, Port port) {
+    if (port == Port.CLIENT && listings.nextLine(client).isPresent()) {
+      var step = exchange(client, listings.nextLine(client).orElseThrow(), List.of());
+      listings.goOn(step);
+      return List.of(step);
+    }
     int length = random.nextBoolean() ? 1 : random.nextInt(2, MAX_PIPELINE + 1);
     boolean onlyReads = !groups.isEmpty() && random.nextInt(OLD_GROUP_EVERY) == 0;
     var group = onlyReads ? groups.get(random.nextInt(groups.size())) : withRoomFor(length);
     Supplier<List<String>> lines = onlyReads ? group::readLines : group::anyLines;
-    return send(client, port, group, Stream.generate(lines).limit(length).toList());
+    var pipeline = send(client, port, group, Stream.generate(lines).limit(length).toList());
+    if (port == Port.CLIENT && random.nextInt(LISTING_EVERY) == 0) {
+      var choices = Listings.linesFor(group);
+      var line = choices.get(random.nextInt(choices.size()));
+      pipeline.add(exchange(client, line, pipeline));
+      listings.begin(pipeline.getLast(), line.contains(group.pattern()) ? List.of(group) : groups);
+    }
+    return pipeline;
+  }
+
+  /** A command that names no key. */
+  private Exchange exchange(int client, String line, List<Exchange> pipeline) {
+    return new Exchange(client, Port.CLIENT, List.of(line), List.of(), pipeline, now());
   }
 
   private KeyGroup withRoomFor(int writes) {
@@ -97,6 +117,14 @@ public final class OneServerWorkload {
     return send(client, Port.CLIENT, groups.get(group), groups.get(group).finalLines());
   }
 
+  /** The pipeline that lists and counts all keys, after the final reads. The driver repeats it in the same way. */
+  public synchronized List<Exchange> finalCount(int client) {
+    var keys = exchange(client, "KEYS *", List.of());
+    listings.begin(keys, groups);
+    finalCount = List.of(keys, exchange(client, "DBSIZE", List.of(keys)));
+    return finalCount;
+  }
+
   private List<Exchange> send(int client, Port port, KeyGroup group, List<List<String>> all) {
     var pipeline = new ArrayList<Exchange>();
     all.forEach(lines -> pipeline.add(new Exchange(client, port, lines, group.keys(), pipeline, now())));
@@ -107,6 +135,7 @@ public final class OneServerWorkload {
   /** @param reply of a transaction, that of EXEC */
   public synchronized void onReply(Exchange exchange, SimReply reply) {
     exchange.onReply(reply, now());
+    listings.onReply(exchange);
     tally = tally.plus(new Tally(reply.isResult() ? 1 : 0, reply.isRefused() ? 1 : 0, reply.isUncertain() ? 1 : 0));
   }
 
@@ -124,6 +153,11 @@ public final class OneServerWorkload {
     return tally;
   }
 
+  /** How many KEYS, whole scans and RANDOMKEY have had a result. */
+  public synchronized int listings() {
+    return listings.ended();
+  }
+
   /** Describes the first group for which the oracle finds no order. A search that gives up counts as such. */
   public synchronized Optional<String> violation() {
     for (var group : groups) {
@@ -136,6 +170,14 @@ public final class OneServerWorkload {
         return Optional.of(text.toString().replaceAll(PADDING + "{9,}", "…"));
       }
     }
-    return Optional.empty();
+    return listings.wrongReplies().stream().findFirst().or(this::wrongCount);
+  }
+
+  /** No write is under way at the end, so DBSIZE is exact. */
+  private Optional<String> wrongCount() {
+    var replies = finalCount.stream().map(Exchange::reply).toList();
+    return !replies.isEmpty() && replies.getLast().text().equals(":" + replies.getFirst().strings().size())
+        ? Optional.empty()
+        : Optional.of("at the end, DBSIZE and KEYS * give " + replies.reversed());
   }
 }
