@@ -57,11 +57,14 @@ except() {
   grep 'Test\.java$' | grep -vE "/($1)\.java$"
 }
 
-# SimulationTest demands shares of successful requests, and rare events. These vary too much among fewer seeds.
+# SimulationTest and OneServerSimulationTest demand shares of successful requests, and rare events.
+# These vary too much among fewer seeds.
 idle_samples() {
   local file
   echo "0 cluster/SimulationTest sim.from=$(new_seed) sim.seeds=100"
-  for file in $(sources_with '\bSeeds\.of\(|\bCollectionSimulationTest\.check\(' | except SimulationTest | shuf); do
+  echo "0 cluster/OneServerSimulationTest sim.from=$(new_seed) sim.seeds=100"
+  for file in $(sources_with '\bSeeds\.of\(|\bCollectionSimulationTest\.check\(' |
+    except '(OneServer)?SimulationTest' | shuf); do
     step_of "$file" "sim.from=$(new_seed)"
   done
   # The full size of DetectionScaleTest is a part of its own.
@@ -75,6 +78,7 @@ busy_samples() {
   seed=$(new_seed) shape=$(one_of {slot,spread}-string {one,few}-{hash,list,stream,set,zset,names})
   cat <<END
 6 compat-tests/ChaosTest chaos.seed=$seed chaos.minutes=3
+6 compat-tests/OneServerTest #withTheDefaults.* oneserver.seed=$seed
 6 compat-tests/LargeDataTest memory.seed=$seed memory.shape=$shape
 6 compat-tests/LargeDataUpkeepTest memory.seed=$seed memory.shape=$(one_of slot-string one-{stream,zset} few-list)
 6 compat-tests/ExtremeCommandsTest extreme.first=$seed

@@ -203,6 +203,12 @@ public final class Network implements AutoCloseable {
     restoreLine(host);
   }
 
+  /** Takes the delay of {@link #place} away. */
+  public void bringNear(int host) {
+    distancesMillis.remove(host);
+    restoreLine(host);
+  }
+
   /** Makes the packets of a host late and out of order instead, and duplicates some, until it is closed. */
   public AutoCloseable lengthen(int host, int delayMillis, int jitterMillis, int duplicatedPercent, int seed) {
     removeLine(host);

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,14 +23,16 @@ import java.util.stream.Stream;
  */
 public final class NetworkedCluster implements AutoCloseable {
   private static final int PORT = 7001;
+  private static final int CLUSTER_PORT = 9001;
   private static final Duration LIMIT = Duration.ofSeconds(100);
 
   private final Network network;
   private final Path data;
   private final int nodes;
   private final List<String> settings;
-  private final List<Process> processes = new ArrayList<>();
+  private final List<Process> processes = new CopyOnWriteArrayList<>();
   private final Map<Integer, Equipment> equipment = new TreeMap<>();
+  private int founders;
 
   /**
    * What one node's process has beside the others.
@@ -67,22 +70,48 @@ public final class NetworkedCluster implements AutoCloseable {
   /** Starts all nodes, and returns when they have met. If that fails, nothing is left. */
   public void start() {
     try {
-      IntStream.range(0, nodes).forEach(node -> processes.add(launch(node)));
-      awaitAllUp();
+      found(nodes);
     } catch (RuntimeException | Error failed) {
       close();
       throw failed;
     }
   }
 
+  /** Starts only the first nodes, and returns when they have met. */
+  public void found(int count) {
+    founders = count;
+    IntStream.range(0, count).forEach(node -> processes.add(launch(node)));
+    awaitAllUp();
+  }
+
+  /**
+   * Starts further nodes, up to this number. Returns when they have joined, while their slots may still move. They join
+   * in turn, because a small council needs its newest member to take the next one in.
+   */
+  public void grow(int count) {
+    while (started() < count) {
+      processes.add(launch(started()));
+      awaitSeen(started() - 1, started());
+    }
+    awaitAllUp();
+  }
+
+  /** The number of nodes that have been started. Any thread may ask. */
+  public int started() {
+    return processes.size();
+  }
+
   private Process launch(int node) {
     String name = "n" + (node + 1);
     var with = equipment.getOrDefault(node, Equipment.NONE);
-    String seeds = IntStream.range(0, nodes).mapToObj(seed -> network.address(seed) + ":" + PORT)
+    String seeds = IntStream.range(0, founders).mapToObj(seed -> network.address(seed) + ":" + PORT)
         .collect(Collectors.joining(","));
     var line = new ArrayList<>(List.of("server", "--name", name, "--bind", network.address(node), "--port",
-        Integer.toString(PORT), "--seeds", seeds, "--expect", Integer.toString(nodes), "--data",
+        Integer.toString(PORT), "--seeds", seeds, "--expect", Integer.toString(founders), "--data",
         data.resolve(name).toString(), "--set", "protected-mode=no"));
+    if (node >= founders) {
+      line.addAll(List.of("--set", "topology.join=yes"));
+    }
     Stream.concat(settings.stream(), with.settings().stream())
         .forEach(setting -> line.addAll(List.of("--set", setting)));
     try {
@@ -124,6 +153,11 @@ public final class NetworkedCluster implements AutoCloseable {
   /** @param timeoutMillis for connecting and for each reply */
   public RespSocket connect(int node, int timeoutMillis) {
     return RespSocket.connect(network.address(node), PORT, timeoutMillis);
+  }
+
+  /** The same at the port to which the slot map sends cluster clients. */
+  public RespSocket connectAtClusterPort(int node, int timeoutMillis) {
+    return RespSocket.connect(network.address(node), CLUSTER_PORT, timeoutMillis);
   }
 
   /** The client address of a node, as host:port. */
@@ -182,8 +216,8 @@ public final class NetworkedCluster implements AutoCloseable {
    * up.
    */
   public void awaitAllUp() {
-    IntStream.range(0, nodes).forEach(node -> awaitSeen(node, nodes));
-    IntStream.range(0, nodes).forEach(node -> Eventually.that("node " + node + " reaches all nodes", LIMIT, () -> {
+    IntStream.range(0, started()).forEach(node -> awaitSeen(node, started()));
+    IntStream.range(0, started()).forEach(node -> Eventually.that("node " + node + " reaches all nodes", LIMIT, () -> {
       try (var socket = connect(node)) {
         return socket.call("KV.GET", "probe", "LEVEL", "ALL") instanceof List;
       }
