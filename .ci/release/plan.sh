@@ -78,7 +78,7 @@ busy_samples() {
   seed=$(new_seed) shape=$(one_of {slot,spread}-string {one,few}-{hash,list,stream,set,zset,names})
   cat <<END
 6 compat-tests/ChaosTest chaos.seed=$seed chaos.minutes=3
-6 compat-tests/OneServerTest #withTheDefaults.* oneserver.seed=$seed
+6 compat-tests/OneServerTest oneserver.seed=$seed
 6 compat-tests/LargeDataTest memory.seed=$seed memory.shape=$shape
 6 compat-tests/LargeDataUpkeepTest memory.seed=$seed memory.shape=$(one_of slot-string one-{stream,zset} few-list)
 6 compat-tests/ExtremeCommandsTest extreme.first=$seed
