@@ -224,7 +224,7 @@ public final class TorcKeys<V> {
 
   // ---- writes
 
-  /** Stores a value in place of all that the node holds. Without a level, this is a plain {@code SET}. */
+  /** Stores a value in place of all that the node holds. Without a level, this is Redis's {@code SET}. */
   public Future<Void> set(String key, V value) {
     return encoded(value, bytes -> terms.write == null
         ? write(key, Safety.IDEMPOTENT, expiring(terms.timeToLive, SET, key, bytes))
@@ -252,7 +252,7 @@ public final class TorcKeys<V> {
         bytes -> writeAtLevel(key, expiring(timeToLive, "KV.SET", key, bytes, "CONTEXT", context.text())));
   }
 
-  /** Deletes all that the node holds of a key. */
+  /** Deletes all that the node holds of a key. This is {@code KV.DEL}, whose default level is {@code SLOPPY}. */
   public Future<Void> delete(String key) {
     return writeAtLevel(key, new Object[] {"KV.DEL", key}).mapEmpty();
   }

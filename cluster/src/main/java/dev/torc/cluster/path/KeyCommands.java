@@ -113,16 +113,19 @@ public final class KeyCommands {
       return;
     }
     long readBytes = OrderedSizes.knownBytes(command, requests.sizes());
-    lines.enter(call.caller(), by, call.reply(), place -> place.reading(readBytes).send(work, result -> {
-      OrderedSizes.learn(command, result.reply(), requests.sizes());
-      if (result.isTooLarge() && path == CommandPath.Ordered.ELSE_PLAIN && command instanceof DataCommand.MSet) {
-        onError(call, path, new Outcome.Refused(Outcome.Reason.TOO_LARGE, "it exceeds a batch"), place);
-      } else if (result.isTooLarge() || result.rest().isPresent()) {
-        large.goOn(new LargeCommands.Call(call.words(), command, work, by, place), result);
-      } else {
-        place.answer(ProgramReplies.of(result));
-      }
-    }, error -> onError(call, path, error, place)));
+    boolean returnsValues = by.slot() != ConnectionTerms.ALL_SLOTS
+        && OrderedSizes.mayReturnValues(command, call.words());
+    lines.enter(call.caller(), by, call.reply(),
+        place -> place.expecting(readBytes, returnsValues).send(work, result -> {
+          OrderedSizes.learn(command, result.reply(), requests.sizes());
+          if (result.isTooLarge() && path == CommandPath.Ordered.ELSE_PLAIN && command instanceof DataCommand.MSet) {
+            onError(call, path, new Outcome.Refused(Outcome.Reason.TOO_LARGE, "it exceeds a batch"), place);
+          } else if (result.isTooLarge() || result.rest().isPresent()) {
+            large.goOn(new LargeCommands.Call(call.words(), command, work, by, place), result);
+          } else {
+            place.answer(ProgramReplies.of(result));
+          }
+        }, error -> onError(call, path, error, place)));
   }
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */

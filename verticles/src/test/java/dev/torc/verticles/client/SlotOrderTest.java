@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** At the cluster port, the commands of a connection keep their order within a slot, and wait for no other slot. */
 @Timeout(value = 1, unit = TimeUnit.MINUTES)
@@ -66,6 +67,35 @@ class SlotOrderTest extends SharedNode {
       killScript();
       assertThat(pipeline.read()).startsWith("-ERR");
       IntStream.range(0, keys).forEach(i -> assertThat(pipeline.read()).hasSize(value.length() + 2));
+    }
+  }
+
+  @Test
+  void aPipelineOfLargePopsLosesNoElement() {
+    int keys = 40;
+    var value = "v".repeat(1_000_000);
+    IntStream.range(0, keys).forEach(i -> client.ask("RPUSH job" + i + " " + value));
+    try (var pipeline = clusterClient()) {
+      pipeline.send(lines("LPOP job%d", keys));
+      // The client reads nothing meanwhile.
+      client.ask("BLPOP nothing 0.5");
+      IntStream.range(0, keys).forEach(i -> assertThat(pipeline.read()).hasSize(value.length() + 2));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SORT {a}list BY {b}weight*", "MULTI; FLUSHALL; SET {a}x 1; EXEC",
+      "MULTI; EVAL return 0; GET {a}x; EXEC"})
+  void aCommandThatUsesFurtherKeysWaitsForAllSlots(String lines) {
+    try (var pipeline = clusterClient()) {
+      pipeline.send(ENDLESS + "{b}script");
+      pipeline.send(lines.split("; "));
+      pipeline.send("RPUSH {a}passed 1");
+
+      assertThat(client.ask("BLPOP {a}passed 0.2")).isEqualTo("nil[]");
+      killScript();
+      assertThat(pipeline.read(lines.split("; ").length + 2)).endsWith(":1");
+      client.ask("DEL {a}passed");
     }
   }
 

@@ -61,11 +61,14 @@ public final class Line extends CommandScope {
   private final Lines.Owner owner;
   private final Caller connection;
   private final Sender sender;
+  private final ReplyWindow window;
   private final Deque<Place> places = new ArrayDeque<>(2);
   private final Action schedule = this::schedule;
   private final Action send = () -> runNow(this::send);
   /** Null unless a request is in flight. */
   private Admission.Ticket ticket;
+  /** Whether that request counts in the window. */
+  private boolean isInWindow;
   private boolean isScheduled;
   /** How many places have a deferred step. */
   private int deferred;
@@ -91,6 +94,7 @@ public final class Line extends CommandScope {
     private final List<Action> releases = new ArrayList<>(0);
     /** The size of the large values that it is known to return. */
     private long readBytes;
+    private boolean mayReturnValues = true;
     private boolean isSent;
     private boolean goesAlone;
     private boolean hasLeft;
@@ -115,9 +119,13 @@ public final class Line extends CommandScope {
       schedule();
     }
 
-    /** The command returns large values, so small commands of other lines may pass it. */
-    public Place reading(long bytes) {
-      readBytes = bytes;
+    /**
+     * @param knownBytes of the large values that the command returns. Small commands of other lines may pass it
+     * @param returnsValues false if its reply is short, whatever its keys hold
+     */
+    public Place expecting(long knownBytes, boolean returnsValues) {
+      readBytes = knownBytes;
+      mayReturnValues = returnsValues;
       return this;
     }
 
@@ -191,10 +199,11 @@ public final class Line extends CommandScope {
   }
 
   /** @param sendsTexts for a request with an id, because replicas would keep the answer that a text is lacking */
-  Line(Lines.Owner owner, Sender sender, boolean sendsTexts) {
+  Line(Lines.Owner owner, Sender sender, ReplyWindow window, boolean sendsTexts) {
     super(sender.loop.scopes());
     this.sendsTexts = sendsTexts;
     this.owner = owner;
+    this.window = window;
     this.connection = owner.connection();
     this.sender = sender;
   }
@@ -238,19 +247,30 @@ public final class Line extends CommandScope {
 
     if (places.isEmpty()) {
       sender.onEmpty.accept(owner, this);
-    } else if (connection.isOutputFull() || connection.isHeld() || places.peek().by.memory().wouldPileUp()) {
+    } else if (connection.isHeld() || isBackedUp(places.peek())) {
       connection.afterOutput(schedule);
     } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())) {
       sendIfAdmitted(next());
     }
   }
 
+  /** Whether the reply of the command would only add to those that wait for its client. */
+  private boolean isBackedUp(Place place) {
+    return connection.isOutputFull() || place.by.memory().wouldPileUp();
+  }
+
   private void sendIfAdmitted(List<Place> next) {
     long bytes = 0;
     boolean hasScript = false;
+    boolean takesValues = false;
     for (var place : next) {
       bytes += place.work.bytes() + place.readBytes;
       hasScript |= place.work.usesAnyKey();
+      takesValues |= place.mayReturnValues;
+    }
+    takesValues &= !onlyRead(next);
+    if (takesValues && !window.hasRoom(schedule)) {
+      return;
     }
     var kind = hasScript ? Admission.Kind.SCRIPT : Admission.Kind.ORDERED;
     long textBytes = sendsTexts && hasScript ? texts(next).values().stream().mapToLong(Bytes::size).sum() : 0;
@@ -260,6 +280,10 @@ public final class Line extends CommandScope {
     }
     ticket = sender.admission.admit(kind, Math.ceilDiv(next.size(), COMMANDS_OF_A_REQUEST), bytes, send);
     if (ticket != null) {
+      isInWindow = takesValues;
+      if (isInWindow) {
+        window.onSent();
+      }
       send(next);
     }
   }
@@ -273,7 +297,15 @@ public final class Line extends CommandScope {
     return texts;
   }
 
-  private void endTicket() {
+  private static boolean onlyRead(List<Place> places) {
+    return places.stream().allMatch(place -> place.work.onlyReads());
+  }
+
+  private void endRequest(long replyBytes) {
+    if (isInWindow) {
+      isInWindow = false;
+      window.onEnded(replyBytes);
+    }
     if (ticket != null) {
       ticket.end();
       ticket = null;
@@ -366,7 +398,7 @@ public final class Line extends CommandScope {
   // ---- outcomes
 
   private void onOutcome(List<Place> sent, Outcome outcome) {
-    endTicket();
+    endRequest(outcome instanceof Outcome.Executed it ? it.reply().size() : 0);
     if (outcome instanceof Outcome.Executed executed) {
 
       var results = ProgramResult.decode(executed.reply());
@@ -435,8 +467,8 @@ public final class Line extends CommandScope {
   }
 
   /** Many lines of a connection may have begun before the size of their replies was known. */
-  private static boolean readsAgainLater(List<Place> sent, List<ProgramResult> results) {
-    return sent.getFirst().by.memory().wouldPileUp() && sent.stream().allMatch(place -> place.work.onlyReads())
+  private boolean readsAgainLater(List<Place> sent, List<ProgramResult> results) {
+    return owner.slot() != ConnectionTerms.ALL_SLOTS && isBackedUp(sent.getFirst()) && onlyRead(sent)
         && results.stream().mapToLong(result -> result.reply().size()).sum() > MAX_PILED_BYTES;
   }
 
@@ -504,7 +536,7 @@ public final class Line extends CommandScope {
   /** The exception may concern any command of the line, so all of them end. */
   @Override
   public void onFault(Throwable fault) {
-    endTicket();
+    endRequest(0);
     List.copyOf(places).forEach(place -> place.onFault(fault));
   }
 }

@@ -16,10 +16,27 @@ public final class Lines {
   record Owner(Caller connection, int slot) {}
 
   private final Map<Owner, Line> lines = new LinkedHashMap<>();
+  private final Map<Caller, ReplyWindow> windows = new LinkedHashMap<>();
   private final Line.Sender sender;
 
   public Lines(KeyRequests requests, BlockedClients.Shared blocked, Admission admission) {
-    this.sender = new Line.Sender(requests, requests.loop(), blocked, admission, lines::remove);
+    this.sender = new Line.Sender(requests, requests.loop(), blocked, admission, this::drop);
+  }
+
+  private Line open(Owner owner) {
+    if (owner.slot == ConnectionTerms.ALL_SLOTS) {
+      return new Line(owner, sender, new ReplyWindow(), false);
+    }
+    var window = windows.computeIfAbsent(owner.connection, first -> new ReplyWindow());
+    window.onLineAdded();
+    return new Line(owner, sender, window, false);
+  }
+
+  private void drop(Owner owner, Line line) {
+    if (lines.remove(owner, line) && owner.slot != ConnectionTerms.ALL_SLOTS
+        && windows.get(owner.connection).onLineDropped()) {
+      windows.remove(owner.connection);
+    }
   }
 
   boolean isIdle(Caller connection, ConnectionTerms by) {
@@ -37,8 +54,8 @@ public final class Lines {
     var owner = new Owner(connection, by.slot());
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
     var line = by.requestId().isPresent()
-        ? new Line(owner, sender, true)
-        : lines.computeIfAbsent(owner, absent -> new Line(owner, sender, false));
+        ? new Line(owner, sender, new ReplyWindow(), true)
+        : lines.computeIfAbsent(owner, this::open);
     var place = line.add(by, reply);
     place.resume(() -> first.accept(place));
   }

@@ -4,6 +4,10 @@ import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.spec.KeyUse;
+import dev.torc.protocol.command.table.CommandTable;
+import java.util.List;
 
 /**
  * The sizes of the strings that ordered commands return. The client's node sees no record of such a command, so it
@@ -17,6 +21,12 @@ public final class OrderedSizes {
         || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump;
   }
 
+  /** Whether the reply may have what a key of any type holds. That of an increment is short. */
+  public static boolean mayReturnValues(Command command, List<Bytes> words) {
+    return !(command instanceof StrongCommand.Add)
+        && CommandTable.find(words).keyUses(words).stream().anyMatch(KeyUse::isRead);
+  }
+
   /** The size of the large values that the command is known to return. */
   public static long knownBytes(Command command, ReadSizes sizes) {
     long bytes = 0;
@@ -28,15 +38,16 @@ public final class OrderedSizes {
     return bytes;
   }
 
-  /** The keys of an MGET get equal shares of its reply. */
+  /** The keys of an MGET get equal shares of its reply. Such a share, or a range, lowers no size that is known. */
   public static void learn(Command command, Bytes reply, ReadSizes sizes) {
     if (command instanceof DataCommand.Set set) {
       sizes.onRead(set.key(), set.value().size());
-    } else if (command instanceof DataCommand.GetRange range) {
-      sizes.onRead(range.key(), Math.max(reply.size(), sizes.knownBytes(range.key())));
+    } else if (command instanceof DataCommand.Get get) {
+      sizes.onRead(get.key(), reply.size());
     } else if (returnsStrings(command)) {
       var keys = command.keys();
-      keys.forEach(key -> sizes.onRead(key, reply.size() / keys.size()));
+      keys.forEach(key -> sizes.onRead(key,
+          Math.max(reply.size() / keys.size(), sizes.knownBytes(key))));
     }
   }
 }
