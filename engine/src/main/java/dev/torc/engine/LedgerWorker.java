@@ -149,8 +149,13 @@ public final class LedgerWorker implements LedgerState {
     return unsettled;
   }
 
-  /** Whether an outcome may wait for the next step. Figures of the store then lack its writes. */
-  public boolean hasDelayedOutcome() {
+  /** Whether batches may lock keys. Figures of the store may then lack writes that are acknowledged. */
+  public boolean mayHaveLocks() {
+    return locks.matter();
+  }
+
+  /** Whether an outcome may wait for the next step. */
+  boolean hasDelayedOutcome() {
     return !delayed.isEmpty();
   }
 

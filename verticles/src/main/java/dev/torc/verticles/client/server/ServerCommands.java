@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.server;
 
+import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -63,7 +64,7 @@ public final class ServerCommands {
       case ServerCommand.Save save -> save(save, reply);
       case ServerCommand.Sentinel asked -> new SentinelCommands(vertx, node).run(asked, connection, by, reply);
       case ServerCommand.KvSlowLog log -> times.slowLogOfCluster(log.count(), by.identity().user(), vertx, reply);
-      case ServerCommand.Info wanted when node.engine().ledger().hasDelayedOutcome() ->
+      case ServerCommand.Info wanted when node.engine().ledger().mayHaveLocks() ->
         afterOutcomes(() -> reply.accept(reply(wanted, connection, by)));
       default -> reply.accept(reply(command, connection, by));
     }
@@ -73,7 +74,7 @@ public final class ServerCommands {
   private void afterOutcomes(Runnable next) {
     var merged = new CompletableFuture<Boolean>();
     var ledger = node.engine().ledger();
-    ledger.add(new BatchStep.Await(List.of(), 0), 1, (tickets, answers) -> merged.complete(true));
+    ledger.add(new BatchStep.Await(KeyLocks.UNKNOWN, MAX_MERGE_MILLIS), 1, (tickets, answers) -> merged.complete(true));
     ledger.wake();
     var unused = merged.completeOnTimeout(false, MAX_MERGE_MILLIS, TimeUnit.MILLISECONDS).thenRunAsync(next,
         Scopes.backOn(vertx.getOrCreateContext()));
