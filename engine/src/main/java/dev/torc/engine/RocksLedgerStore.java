@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /** The rows of the ledger in {@link Table#LEDGER}, and the records of all shards. One thread at a time uses these. */
@@ -96,6 +97,9 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
       if (tables == null || !isLoaded()) {
         return Optional.of(REOPENED);
       }
+      if (database.refusalOfAll() instanceof String refusal) {
+        return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.DISK, refusal));
+      }
       for (var row : rows) {
         if (row.value().isPresent()) {
           tables.put(batch, Table.LEDGER, row.name().array(), row.value().get().array());
@@ -109,7 +113,8 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
     } catch (WriteStall later) {
       return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the disk is too slow for the writes"));
     } catch (RocksDBException cause) {
-      return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, EngineException.line(cause)));
+      return Optional.of(new StoreAnswer.Failed(
+          isIncomplete(cause) ? StoreAnswer.Cause.DISK : StoreAnswer.Cause.COMMIT, EngineException.line(cause)));
     } finally {
       database.leave();
       if (batch.getDataSize() > KEPT_BYTES) {
@@ -118,6 +123,15 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
         batch.clear();
       }
     }
+  }
+
+  /**
+   * Whether the end of the entry has not fitted into the log. The next opening drops such an entry. After a failed sync
+   * it may be whole, and RocksDB names the failed call only in its text.
+   */
+  private static boolean isIncomplete(RocksDBException cause) {
+    return cause.getStatus() instanceof Status status && status.getSubCode() == Status.SubCode.NoSpace
+        && String.valueOf(status.getState()).contains("appending");
   }
 
   @Override

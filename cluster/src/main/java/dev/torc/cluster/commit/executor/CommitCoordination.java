@@ -5,7 +5,6 @@ import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -16,6 +15,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Commits one batch: optimistic validation with a fast path, as in TAPIR (Zhang et al., 2015).
@@ -27,6 +27,8 @@ import java.util.Map;
  * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
  * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
  * <li><b>Near path.</b> If the executor has voted before the others, its own acceptance commits: {@link NearPath}.
+ * <li><b>Full disks</b> can accept nothing. A batch is also aborted if each voter of its home has accepted that, or has
+ * refused the batch for its disk.
  * <li><b>End.</b> All replicas get the outcome: {@link OutcomeDelivery}.
  * </ol>
  *
@@ -307,15 +309,37 @@ final class CommitCoordination extends Coordination {
 
   /** The keys stay locked until a recovery begins. So a slow acceptor is worth waiting for until then. */
   private void countAcceptances(boolean isLate, EventContext context) {
-    if (acceptances.hasMajorities()) {
+    if (acceptances.hasMajorities() || isAbortedByDisks()) {
       end(proposed, Effect.Event.BATCH_SLOW, context);
     } else if (commitsAlone() && acceptances.isYes(context.self())) {
       end(Verdict.COMMITTED, Effect.Event.BATCH_NEAR, context);
-    } else if ((isOverdue && acceptances.hasNo()) || (!acceptances.isPossible() && !mayCommitAlone(context))) {
+    } else if ((isOverdue && acceptances.hasNo())
+        || (!acceptances.isPossible() && !mayCommitAlone(context) && !mayAbortByDisks())) {
       onTimeout(context);
     } else if (isLate || (acceptsAlone && acceptances.hasNo())) {
       askToAccept(false, context);
     }
+  }
+
+  /** Each promise to a recovery then has the abort, or no yes. So no recovery proposes to commit. */
+  private boolean isAbortedByDisks() {
+    return isLeftToDisks(acceptances::isYes);
+  }
+
+  /** A voter whose vote is missing may have a full disk too. */
+  private boolean mayAbortByDisks() {
+    return !isOverdue && isLeftToDisks(
+        voter -> acceptances.isYes(voter) || acceptances.awaited().contains(voter) || votes.awaited().contains(voter));
+  }
+
+  /** Whether disks have refused the batch at all voters of its home but these. */
+  private boolean isLeftToDisks(Predicate<NodeId> others) {
+    if (proposed != Verdict.ABORTED) {
+      return false;
+    }
+    var voters = header.home().nodes().owned().nodes().stream().filter(header.voters()::contains).toList();
+    return voters.stream().anyMatch(votes::isRefusedByDisk)
+        && voters.stream().allMatch(others.or(votes::isRefusedByDisk));
   }
 
   // ---- The outcome.

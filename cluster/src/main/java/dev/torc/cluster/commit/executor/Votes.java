@@ -108,6 +108,11 @@ final class Votes {
     return awaited.contains(node) || hasAnswered(node);
   }
 
+  /** Whether the node has stored no yes, and never will. */
+  boolean isRefusedByDisk(NodeId node) {
+    return fullDisks.contains(node);
+  }
+
   boolean hasAnswered(NodeId node) {
     return yes.contains(node) || no.contains(node);
   }

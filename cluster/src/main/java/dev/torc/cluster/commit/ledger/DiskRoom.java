@@ -28,6 +28,10 @@ record DiskRoom(LedgerStore store) {
         .map(why -> new StoreAnswer.Failed(StoreAnswer.Cause.DISK, why));
   }
 
+  static boolean isRefusal(StoreAnswer answer) {
+    return answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.DISK;
+  }
+
   private boolean frees(List<KeyPart> parts) {
     return parts.stream().noneMatch(KeyPart::addsValues)
         || parts.stream().filter(KeyPart::isWritten).mapToLong(this::growthBytes).sum() < 0;

@@ -72,6 +72,8 @@ public final class Ledger<T> {
   /** A step that waits for the end of these batches. */
   private record Waiting<T>(Asked<T> asked, List<Long> batches, long untilMillis) {}
 
+  private record Owed<T>(Asked<T> asked, StoreAnswer answer, boolean needsSync) {}
+
   private final LedgerStore store;
   private final KeyLocks locks;
   private final long maxSkewMillis;
@@ -89,7 +91,7 @@ public final class Ledger<T> {
 
   /** The batches whose votes have just ended. An early outcome may wait for one of them. */
   private final Deque<Long> voted = new ArrayDeque<>();
-  private List<Answered<T>> answered = new ArrayList<>();
+  private final List<Owed<T>> answered = new ArrayList<>();
 
   /** An empty ledger. All rows must be {@linkplain #load loaded} before the first step. */
   public Ledger(LedgerStore store, KeyLocks locks, long maxSkewMillis) {
@@ -214,9 +216,18 @@ public final class Ledger<T> {
   private void writeRows() {
     var failure = entries.write();
     if (failure.isPresent()) {
-      answered.replaceAll(it -> new Answered<>(it.to(), failure.get(), false));
+      answered.replaceAll(it -> new Owed<>(it.asked, afterFailure(it, failure.get()), false));
     }
     outcomes.onWritten(failure);
+  }
+
+  /** Only a vote that has left no entry may get {@link StoreAnswer.Cause#DISK}, because executors rely on that. */
+  private StoreAnswer afterFailure(Owed<T> owed, StoreAnswer.Failed failure) {
+    var batch = batchOf(owed.asked.step());
+    if (batch != null && entries.find(batch.header().id()) == null) {
+      return DiskRoom.isRefusal(owed.answer) ? owed.answer : failure;
+    }
+    return DiskRoom.isRefusal(failure) ? new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, failure.reason()) : failure;
   }
 
   /** Answers all steps that wait, because this ledger is replaced. */
@@ -228,12 +239,18 @@ public final class Ledger<T> {
   }
 
   private void answer(Asked<T> asked, StoreAnswer answer) {
-    answered.add(new Answered<>(asked.by(), answer, needsSync(asked.step(), answer)));
+    answered.add(new Owed<>(asked, answer, needsSync(asked.step(), answer)));
   }
 
   private List<Answered<T>> takeAnswered() {
-    var taken = answered;
-    answered = new ArrayList<>();
+    var taken = new ArrayList<Answered<T>>(answered.size());
+    for (var it : answered) {
+      if (DiskRoom.isRefusal(it.answer) && batchOf(it.asked.step()) instanceof Batch batch) {
+        voting.onRefused(batch.header().id(), it.answer);
+      }
+      taken.add(new Answered<>(it.asked.by(), it.answer, it.needsSync));
+    }
+    answered.clear();
     return taken;
   }
 
@@ -454,9 +471,9 @@ public final class Ledger<T> {
       boolean isFree = it.batches().stream()
           .noneMatch(id -> entries.isLocking(id) || staged.has(id) || voting.tested().contains(id));
       if (isFree && it.asked().step() instanceof BatchStep.Fence fence) {
-        answered.add(new Answered<>(it.asked().by(), ended(fence), true));
+        answered.add(new Owed<>(it.asked(), ended(fence), true));
       } else if (isFree || now.steadyMillis() >= it.untilMillis()) {
-        answered.add(new Answered<>(it.asked().by(),
+        answered.add(new Owed<>(it.asked(),
             isFree ? CONFIRMED : awaitsPieces(it.asked(), it.batches()) ? LOCKED_FOR_LONG : STILL_LOCKED, false));
       }
       return isFree || now.steadyMillis() >= it.untilMillis();

@@ -25,7 +25,10 @@ public interface LedgerStore {
   /** Takes a task that has finished; null if there is none. */
   RecordTask.Done nextDone();
 
-  /** Writes all rows or none, without a sync. Returns why it has written none. */
+  /**
+   * Writes all rows or none, without a sync. Returns why it has failed. After {@link StoreAnswer.Cause#DISK}, no later
+   * start finds the rows.
+   */
   Optional<StoreAnswer.Failed> write(List<Row> rows);
 
   /** Empty if the row does not exist or cannot be read. */

@@ -20,9 +20,11 @@ import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -33,6 +35,7 @@ import java.util.stream.IntStream;
  */
 final class Voting {
   private static final int MOST_CONFLICTS = 64;
+  private static final int MAX_REFUSED = 4_096;
   private static final long NO_BATCH = 0;
   private static final StoreAnswer YES = new BatchAnswer.Yes();
   private static final StoreAnswer UNSTAGED = busy("the replica lacks pieces of the batch, or takes no more");
@@ -51,6 +54,8 @@ final class Voting {
 
   /** The batches that lock keys while the shards read their fingerprints. */
   private final Set<Long> tested = new LinkedHashSet<>();
+  /** The latest batches that the disk has refused. A full disk cannot store that. */
+  private final SequencedMap<Long, StoreAnswer> refused = new LinkedHashMap<>();
   private long differences;
 
   Voting(LedgerStore store, KeyLocks locks, long maxSkewMillis, Entries entries, StagedPieces staged, RecordTasks tasks,
@@ -72,6 +77,14 @@ final class Voting {
   /** How many keys had another fingerprint than their batches. */
   long differences() {
     return differences;
+  }
+
+  /** The executor may abort the batch without this replica. So a repeated {@code Prepare} gets no yes either. */
+  void onRefused(long batch, StoreAnswer refusal) {
+    refused.put(batch, refusal);
+    if (refused.size() > MAX_REFUSED) {
+      refused.pollFirstEntry();
+    }
   }
 
   void claim(BatchStep.Claim claim, Moment now) {
@@ -143,6 +156,9 @@ final class Voting {
       return Optional.of(known.isLocking()
           ? forgetting.yes()
           : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(BatchAnswer.DECIDING));
+    }
+    if (!refused.isEmpty() && refused.containsKey(batch.header().id())) {
+      return Optional.of(refused.get(batch.header().id()));
     }
     var refusal = refusal(batch, now);
     return refusal.isPresent() ? refusal : duplicate(batch);

@@ -303,8 +303,9 @@ public final class SimDisk {
     isNearlyFull = true;
   }
 
-  /** Ends {@link #fillNearly}. */
+  /** Ends {@link #fill} and {@link #fillNearly}. */
   public void makeRoom() {
+    isFull = false;
     isNearlyFull = false;
   }
 
