@@ -1,5 +1,7 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.restore.BackupHolds;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
@@ -12,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -20,22 +24,27 @@ import org.slf4j.LoggerFactory;
 /**
  * How a running node is copied. Each step begins when all nodes have completed the one before:
  * <ol>
- * <li>{@link #prepare} writes what is in memory to files, and waits for large batches. This may take long.
- * <li>{@link #hold} stops what would make the copies of the nodes contradict each other
- * ({@link dev.torc.cluster.storage.StepContext#keepsAll}), and waits until the locks of batches have ended. So the
- * writes of each batch are in the records of a majority, or in none.
- * <li>{@link #take} copies the database. Its files are hard links, so this takes a moment.
- * <li>{@link #finish} ends the hold, and gives the copy its name.
+ * <li>{@link #prepare} writes what is in memory to files, and waits for large batches. This may take long. From now on
+ * the node removes nothing ({@link dev.torc.cluster.storage.StepContext#keepsAll}).
+ * <li>{@link #hold(int)} stops the votes, waits until the locks of batches have ended, and fixes the content of the
+ * copy. Its files are written in the background.
+ * <li>{@link #take} ends the hold. If that has lasted until now, all copies were fixed within it. If the same is true
+ * of each node, the writes of each batch are in the records of a majority, or in none.
+ * <li>{@link #finish} waits for the files, and gives the copy its name.
  * </ol>
+ *
+ * <p>
+ * A node of format 6 fixes its copy only in the third step. Beside such a node, {@link #hold()} does the same, and the
+ * hold lasts until the last step.
  */
 public final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
-  /** After this time a node continues as usual, because the program that asked for the backup may have ended. */
-  public static final int HOLD_MILLIS = 10_000;
+  /** After this time without a step a node continues as usual, because the leader of the backup may have ended. */
+  public static final int PREPARED_MILLIS = BackupHolds.MAX_MILLIS;
   /** The directory of a copy while it is uploaded. */
   public static final String UPLOAD = ".upload";
 
-  private static final long LOCKS_MILLIS = HOLD_MILLIS / 2;
+  private static final long LOCKS_MILLIS = PREPARED_MILLIS / 2;
   private static final long LARGE_BATCH_MILLIS = 180_000;
   private static final long LARGE_BATCH_POLL_NANOS = 50_000_000;
   private static final long LOOK_NANOS = 2_000_000;
@@ -44,12 +53,26 @@ public final class BackupSteps {
   private static final String UNFINISHED = ".unfinished";
   private static final String DEVICE = "unix:dev";
 
+  private enum Stage {
+    IDLE,
+    HELD,
+    /** The node is held, and the content of its copy is fixed. */
+    FIXED,
+    /** As before, but other nodes may not have fixed theirs yet. */
+    FIXED_BEFORE_OTHERS,
+    TAKEN
+  }
+
   private final Database database;
   private final LedgerWorker ledger;
   private final Path data;
   private final Path backups;
-  /** Whether the unfinished copy is whole, and was made within a hold. A failed step may have left another one. */
-  private volatile boolean isTaken;
+  private Stage stage = Stage.IDLE;
+  private String preparedName = "";
+  /** Large batches wait for a leader that has ended. So they wait long only if a first attempt was too slow. */
+  private volatile long deferralMillis;
+  /** Ends when the files of the unfinished copy are written. */
+  private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
   BackupSteps(Database database, LedgerWorker ledger) {
     this.ledger = ledger;
@@ -59,17 +82,19 @@ public final class BackupSteps {
   }
 
   /** @throws EngineException if there can be no copy of this name */
-  public void prepare(String name) {
-    if (database.keepsAll()) {
+  public synchronized void prepare(String name) {
+    if (stage != Stage.IDLE && database.keepsAll() && !name.equals(preparedName)) {
       throw new EngineException("another backup is being made");
     }
     if (database.book().isInDoubt()) {
       throw new EngineException("it is not known yet whether this database is an older copy; start the other nodes");
     }
     requireNone(name);
+    deferralMillis = name.equals(preparedName) && database.keepsAll() ? PREPARED_MILLIS : BackupHolds.SHORT_MILLIS;
+    preparedName = name;
+    discard();
     step(open -> {
       Files.createDirectories(backups);
-      deleteUnfinished();
       var tables = data.resolve(Tables.DIRECTORY);
       if (!Files.getAttribute(backups, DEVICE).equals(Files.getAttribute(tables, DEVICE))) {
         throw new EngineException(backups + " is on another file system than " + tables
@@ -97,20 +122,40 @@ public final class BackupSteps {
     stayPrepared();
   }
 
-  /** No large batch begins here for the time of a hold. */
+  /** It does not block. */
   public void stayPrepared() {
-    database.deferLargeBatches(HOLD_MILLIS);
+    database.keepAll(PREPARED_MILLIS);
+    database.deferLargeBatches(deferralMillis);
   }
 
-  /** @throws EngineException if a batch still locks a key after half of the hold */
-  public void hold() {
+  /**
+   * @param millis after this time the node votes again
+   * @throws EngineException if a batch keeps its lock for long, or if the database cannot be copied
+   */
+  public synchronized void hold(int millis) {
+    discard();
+    // Otherwise the node may have removed a record since another node has fixed its copy.
+    if (database.keepsAll()) {
+      holdVotes(millis);
+      fix(Stage.FIXED);
+    }
+  }
+
+  /** As {@link #hold(int)}, for a leader that names no time. One of format 6 does not repeat an attempt. */
+  public synchronized void hold() {
+    discard();
+    holdVotes(database.format() > Format.SIXTH ? BackupHolds.SHORT_MILLIS : BackupHolds.MAX_MILLIS);
+    stage = Stage.HELD;
+  }
+
+  /** The wait goes on after the hold. So the leader learns how long a hold must be. */
+  private void holdVotes(int millis) {
     long untilMillis = database.now().steadyMillis() + LOCKS_MILLIS;
-    database.keepAll(HOLD_MILLIS);
-    // A vote that began before the hold has its lock after this call.
-    ledger.performWaiting();
-    while (ledger.hasLocks()) {
+    database.keepAll(PREPARED_MILLIS);
+    database.holdVotes(millis);
+    while (!ledger.awaitLocks(Math.max(1, untilMillis - database.now().steadyMillis()))) {
       if (database.now().steadyMillis() >= untilMillis) {
-        database.keepAll(0);
+        release();
         throw new EngineException("an ordered command was not decided within " + LOCKS_MILLIS / 1000
             + " s; try again when a majority of the replicas of each key is up");
       }
@@ -118,16 +163,53 @@ public final class BackupSteps {
     }
   }
 
-  /** @throws EngineException if the database cannot be copied, or if it was not held all the time */
-  public void take() {
-    requireHold();
-    step(open -> {
-      deleteUnfinished();
-      Files.createDirectories(backups.resolve(UNFINISHED));
-      open.copyTo(backups.resolve(UNFINISHED).resolve(Backup.DATABASE));
-    });
-    requireHold();
-    isTaken = true;
+  /** It does nothing if the hold has ended. */
+  private void fix(Stage next) {
+    if (!database.holdsVotes()) {
+      return;
+    }
+    var fixed = new CompletableFuture<Void>();
+    var target = backups.resolve(UNFINISHED).resolve(Backup.DATABASE);
+    written = CompletableFuture.runAsync(() -> step(open -> open.copyTo(target, () -> fixed.complete(null))),
+        work -> new Thread(work, "torc-backup-copy").start());
+    await(CompletableFuture.anyOf(fixed, written));
+    stage = next;
+  }
+
+  /**
+   * Returns whether the hold has lasted until now. If not, the copies of this attempt may not fit together.
+   *
+   * @throws EngineException if the database cannot be copied
+   */
+  public synchronized boolean take() {
+    if (stage == Stage.HELD) {
+      fix(Stage.FIXED_BEFORE_OTHERS);
+      return stage == Stage.FIXED_BEFORE_OTHERS && database.holdsVotes();
+    }
+    if (stage == Stage.FIXED) {
+      endHold();
+    }
+    return stage == Stage.TAKEN;
+  }
+
+  private void endHold() {
+    stage = database.holdsVotes() ? Stage.TAKEN : Stage.IDLE;
+    database.holdVotes(0);
+  }
+
+  private void release() {
+    database.holdVotes(0);
+    database.keepAll(0);
+    database.deferLargeBatches(0);
+  }
+
+  private void await(CompletableFuture<?> copying) {
+    try {
+      copying.join();
+    } catch (CompletionException failed) {
+      release();
+      throw new EngineException(failed.getCause().getMessage(), failed.getCause());
+    }
   }
 
   /** @param id the same word for all nodes, and another one for each backup */
@@ -135,19 +217,23 @@ public final class BackupSteps {
     return finish(name, name, id, policies);
   }
 
-  public Path finish(String directory, String name, String id, byte[] policies) {
-    database.keepAll(0);
-    requireNone(directory);
-    if (!isTaken) {
-      throw new EngineException("there is no copy for the backup " + name
-          + "; KV.BACKUP FINISH is allowed only after HOLD and TAKE have succeeded");
+  public synchronized Path finish(String directory, String name, String id, byte[] policies) {
+    if (stage == Stage.FIXED_BEFORE_OTHERS) {
+      endHold();
     }
+    release();
+    requireNone(directory);
+    if (stage != Stage.TAKEN) {
+      throw new EngineException("there is no copy for the backup " + name
+          + "; KV.BACKUP FINISH is allowed only after HOLD and TAKE have succeeded, and if the hold has not ended early");
+    }
+    await(written);
     step(open -> {
       var copy = backups.resolve(UNFINISHED);
       SyncedFile.write(copy.resolve(Backup.POLICIES), policies);
       new Backup(copy, NodeIdentity.inDirectory(data).id(), database.now().wallMillis(), name, id).seal();
       Files.move(copy, backups.resolve(directory), StandardCopyOption.ATOMIC_MOVE);
-      isTaken = false;
+      stage = Stage.IDLE;
       SyncedFile.sync(backups);
     });
     LOG.info("this node's copy of the backup {} is complete, in {}", name, backups.resolve(directory));
@@ -159,34 +245,30 @@ public final class BackupSteps {
     return SlotSet.where(slot -> !database.book().wholeness(slot).hasForgotten());
   }
 
-  /** @param isUnfinished whether the upload has ended between {@link #hold} and {@link #finish} */
-  public void discardUpload(boolean isUnfinished) {
+  /** @param isUnfinished whether the upload has ended between {@link #prepare} and {@link #finish} */
+  public synchronized void discardUpload(boolean isUnfinished) {
     try {
       if (isUnfinished) {
-        database.keepAll(0);
-        deleteUnfinished();
+        release();
+        discard();
       }
       DirectoryTree.delete(backups.resolve(UPLOAD));
-    } catch (IOException failed) {
+    } catch (IOException | EngineException failed) {
       LOG.warn("the copy in {} cannot be deleted: {}", backups, failed.toString());
     }
   }
 
-  private void deleteUnfinished() throws IOException {
-    isTaken = false;
-    DirectoryTree.delete(backups.resolve(UNFINISHED));
+  /** Ends the last attempt, and deletes its copy. */
+  private void discard() {
+    stage = Stage.IDLE;
+    database.holdVotes(0);
+    written.exceptionally(failed -> null).join();
+    step(open -> DirectoryTree.delete(backups.resolve(UNFINISHED)));
   }
 
   private void requireNone(String name) {
     if (Files.exists(backups.resolve(name))) {
       throw new EngineException(backups.resolve(name) + " exists already; delete it, or choose another name");
-    }
-  }
-
-  private void requireHold() {
-    if (!database.keepsAll()) {
-      throw new EngineException("the copy was not complete within " + HOLD_MILLIS / 1000
-          + " s after KV.BACKUP HOLD; try again when the disk has less work");
     }
   }
 

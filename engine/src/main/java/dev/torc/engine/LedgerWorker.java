@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -230,6 +231,14 @@ public final class LedgerWorker implements LedgerState {
    */
   public void performWaiting() {
     performWaiting(false);
+  }
+
+  /** Waits for the end of the locks that batches have now. Returns whether they have ended within this time. */
+  public boolean awaitLocks(long millis) {
+    var answer = new CompletableFuture<StoreAnswer>();
+    add(new BatchStep.Await(KeyLocks.UNKNOWN, millis), 1, (tickets, answers) -> answer.complete(answers.getFirst()));
+    wake();
+    return answer.completeOnTimeout(FULL, millis, TimeUnit.MILLISECONDS).join() instanceof StoreAnswer.Confirmed;
   }
 
   /** As {@link #performWaiting()}, but delayed outcomes may stay. {@link #beforeLook} must precede each read. */

@@ -191,8 +191,8 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   }
 
   @Override
-  public boolean keepsAll() {
-    return database.keepsAll();
+  public boolean holdsVotes() {
+    return database.holdsVotes();
   }
 
   @Override

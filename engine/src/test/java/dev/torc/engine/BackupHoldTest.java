@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.restore.BackupHolds;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -22,11 +25,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** No node is copied while a batch may be at some of its keys only. */
 @Timeout(60)
 class BackupHoldTest {
   private static final Key KEY = Key.of(Bytes.of("key"));
+  private static final Key OTHER = Key.of(Bytes.of("other"));
 
   @TempDir
   private Path directory;
@@ -43,6 +49,7 @@ class BackupHoldTest {
               throw new AssertionError(broken);
             }));
     engine.onRing(Scratch.ALONE, Scratch.SELF);
+    NodeIdentity.ofDirectory(directory, new SplittableRandom(1)).raise(directory);
     assertThat(ask(prepare(1))).isEqualTo(new BatchAnswer.Yes());
   }
 
@@ -53,39 +60,94 @@ class BackupHoldTest {
 
   @Test
   void theHoldRefusesNewBatchesAndEndsItsWaitWithTheLastLock() throws Exception {
-    var held = CompletableFuture.runAsync(engine.backup()::hold);
+    engine.backup().prepare("night");
+    var held = CompletableFuture.runAsync(() -> engine.backup().hold(BackupHolds.SHORT_MILLIS));
     while (ask(prepare(2)) instanceof BatchAnswer.Conflicting) {
       Thread.onSpinWait();
     }
-    assertThat(ask(prepare(2))).asString().contains("a backup is being taken");
+
+    assertThat(ask(prepare(2))).isEqualTo(BatchAnswer.HELD_BACK);
     assertThat(held).isNotDone();
-    ask(new BatchStep.End(1, Verdict.COMMITTED, Optional.empty()));
+    commit(1);
     held.get();
-    engine.backup().take();
+    assertThat(engine.backup().take()).isTrue();
+    assertThat(ask(LedgerSteps.creating(3, OTHER))).isEqualTo(LedgerSteps.YES);
+  }
+
+  @Test
+  void theCopyHasTheBatchesBeforeItsHoldAndNoneAfterIt() {
+    engine.backup().prepare("night");
+    commit(1);
+    engine.backup().hold(BackupHolds.SHORT_MILLIS);
+    assertThat(engine.backup().take()).isTrue();
+    ask(LedgerSteps.creating(2, OTHER));
+    commit(2);
+
+    var copy = Backup.in(engine.backup().finish("night", "id", new byte[0]));
+
+    try (var reader = BackupReader.open(List.of(copy), 64 << 20)) {
+      var keys = new ArrayList<Key>();
+      reader.read((node, key) -> true, (key, found) -> keys.add(key));
+      assertThat(keys).containsExactly(KEY);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aNodeWithoutFurtherOrdersVotesAgainWithinASecond(boolean namesTime) {
+    engine.onFormat(Format.CURRENT);
+    commit(1);
+    engine.backup().prepare("night");
+    if (namesTime) {
+      engine.backup().hold(BackupHolds.SHORT_MILLIS);
+    } else {
+      engine.backup().hold();
+    }
+    assertThat(ask(LedgerSteps.creating(2, OTHER))).isEqualTo(BatchAnswer.HELD_BACK);
+
+    millis.addAndGet(800);
+
+    assertThat(ask(LedgerSteps.creating(3, OTHER))).isEqualTo(LedgerSteps.YES);
+    assertThat(engine.backup().take()).isFalse();
+    assertNothingToFinish("night");
   }
 
   @Test
   void aLockThatStaysEndsTheHoldWithAnError() {
-    stepMillis.set(100);
+    stepMillis.set(500);
+
     assertThatThrownBy(engine.backup()::hold).hasMessageStartingWith("an ordered command was not decided within 5 s");
-    assertThatThrownBy(engine.backup()::take).isInstanceOf(EngineException.class);
+    assertThat(engine.backup().take()).isFalse();
   }
 
   @Test
-  void onlyACopyThatWasTakenWithinItsHoldIsFinished() {
-    NodeIdentity.ofDirectory(directory, new SplittableRandom(1)).raise(directory);
+  void aNodeThatMayHaveRemovedRecordsSinceItWasPreparedTakesNoCopy() {
+    commit(1);
+    engine.backup().prepare("night");
+    millis.addAndGet(BackupSteps.PREPARED_MILLIS);
+
+    engine.backup().hold(BackupHolds.SHORT_MILLIS);
+
+    assertThat(engine.backup().take()).isFalse();
+  }
+
+  @Test
+  void aHoldWithoutATimeMustLastUntilTheCopyIsFinished() {
     assertNothingToFinish("untaken");
-    ask(new BatchStep.End(1, Verdict.COMMITTED, Optional.empty()));
+    commit(1);
     engine.backup().hold();
-    // The hold ends between the two looks of the step.
-    stepMillis.set(BackupSteps.HOLD_MILLIS * 3 / 5);
-    assertThatThrownBy(engine.backup()::take).hasMessageStartingWith("the copy was not complete");
-    stepMillis.set(0);
+    assertThat(engine.backup().take()).isTrue();
+    millis.addAndGet(BackupHolds.MAX_MILLIS);
     assertNothingToFinish("late");
+
     engine.backup().hold();
-    engine.backup().take();
+    assertThat(engine.backup().take()).isTrue();
     assertThat(engine.backup().finish("night", "id", new byte[0])).isDirectory();
     assertNothingToFinish("again");
+  }
+
+  private void commit(long id) {
+    ask(new BatchStep.End(id, Verdict.COMMITTED, Optional.empty()));
   }
 
   private void assertNothingToFinish(String name) {

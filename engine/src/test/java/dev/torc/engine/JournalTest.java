@@ -246,7 +246,11 @@ class JournalTest {
     try (var database = open(BOOT)) {
       overwrite(database);
       Files.createDirectories(copy);
-      database.write(tables -> tables.copyTo(copy.resolve(Backup.DATABASE)));
+      try {
+        database.enter().copyTo(copy.resolve(Backup.DATABASE), () -> {});
+      } finally {
+        database.leave();
+      }
     }
     var found = new TreeMap<String, String>();
     try (var reader = BackupReader.open(List.of(new Backup(copy, new NodeId(1), 0, "", "")), 64 << 20)) {

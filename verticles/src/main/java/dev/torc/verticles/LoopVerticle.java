@@ -183,7 +183,7 @@ final class LoopVerticle extends VerticleBase {
       case MASTERS -> node.sentinel().onGossip(it.text());
       case PRESENCE -> Polls.answer(it, Bytes.EMPTY, node.shared());
       case RECEIPT -> witnesses.onNotice(it, commands.receipts());
-      case BACKUP -> Polls.answer(it, node.backups().answer(it.text()), node.shared());
+      case BACKUP -> node.backups().answer(it.text(), progress -> Polls.answer(it, progress, node.shared()));
       case FOLLOWED -> node.notifications().arrivals().onFollowed(it);
       case ENTRIES -> node.notifications().arrivals().onEntries(it);
       case SETTING -> commands.settings().onQuestion(it);

@@ -7,6 +7,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.restore.BackupHolds;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -110,8 +111,8 @@ class RestoreTest {
         assertThat(answered.join()).singleElement().isInstanceOf(StoreAnswer.Merged.class);
       }
       engine.backup().prepare("night");
-      engine.backup().hold();
-      engine.backup().take();
+      engine.backup().hold(BackupHolds.MAX_MILLIS);
+      assertThat(engine.backup().take()).isTrue();
       return engine.backup().finish("night", "id", PolicyCodec.encode(POLICIES));
     }
   }

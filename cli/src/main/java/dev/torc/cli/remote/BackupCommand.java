@@ -1,8 +1,10 @@
 package dev.torc.cli.remote;
 
+import dev.torc.cli.local.Patience;
 import dev.torc.cli.local.ProgramName;
 import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.ring.NodeQuery;
+import dev.torc.cluster.restore.BackupHolds;
 import dev.torc.engine.BackupSteps;
 import dev.torc.protocol.command.parse.server.BackupParsing;
 import dev.torc.verticles.config.BackupSettings;
@@ -33,6 +35,14 @@ public final class BackupCommand extends Subcommand {
   /** A node may have much to write to a slow disk before it is copied. */
   private static final int PREPARE_MILLIS = 600_000;
   private static final int MAX_PREPARES = 3;
+  private static final List<String> FORMER_HOLD = List.of("KV.BACKUP", "HOLD");
+
+  /** @param hasFormerNode whether a node takes only {@link #FORMER_HOLD} */
+  private record Attempt(boolean isTaken, boolean hasFormerNode, long holdMillis) {}
+
+  private interface Step<N, A> {
+    A at(N node) throws IOException;
+  }
 
   @Parameters(arity = "0..1", paramLabel = "DIR",
       description = "The name of the new directories: backups/DIR, where each node has its"
@@ -65,24 +75,10 @@ public final class BackupCommand extends Subcommand {
   private int copyOnTheNodes() {
     var nodes = asked.answer(NodeQuery.ANSWER_MILLIS, NodeQuery::ask).queries(NodeQuery.ANSWER_MILLIS, asked.login());
     var failures = new TreeMap<String, String>();
-    // Each step begins when all nodes have completed the one before.
-    // A node stays prepared only for the time of a hold. So a slow round is repeated.
-    long roundMillis = Long.MAX_VALUE;
-    for (int round = 0; round < MAX_PREPARES && roundMillis > BackupSteps.HOLD_MILLIS / 2; round++) {
-      long startMillis = SystemClock.now().steadyMillis();
-      askAll(nodes, PREPARE_MILLIS, List.of("KV.BACKUP", "PREPARE", name), failures);
-      roundMillis = SystemClock.now().steadyMillis() - startMillis;
-    }
-    long began = SystemClock.now().steadyMillis();
-    askAll(nodes, BackupSteps.HOLD_MILLIS, List.of("KV.BACKUP", "HOLD"), failures);
-    askAll(nodes, BackupSteps.HOLD_MILLIS, List.of("KV.BACKUP", "TAKE"), failures);
-    long tookMillis = SystemClock.now().steadyMillis() - began;
-    if (tookMillis >= BackupSteps.HOLD_MILLIS) {
-      throw new StartException("there is no backup: it took " + tookMillis + " ms to copy the nodes, allowed are "
-          + BackupSteps.HOLD_MILLIS + " ms. Try again when the disks have less work");
-    }
+    takeCopies(nodes, failures);
     var id = UUID.randomUUID().toString();
-    var copies = askAll(nodes, node -> finish(node.within(PREPARE_MILLIS), id), failures);
+    var copies = askAll(nodes, node -> node.within(PREPARE_MILLIS).text(List.of("KV.BACKUP", "FINISH", name, id)),
+        failures);
     copies.forEach((node, directory) -> out().println(node + "  " + nodes.get(node).host() + ":" + directory));
     report(failures, copies.isEmpty());
     out().println("Copy these directories to another machine, and then delete them. From the copies, "
@@ -90,30 +86,82 @@ public final class BackupCommand extends Subcommand {
     return failures.isEmpty() ? 0 : 1;
   }
 
-  /** A node of a release before format 3 takes no id. */
-  private String finish(NodeQuery node, String id) throws IOException {
-    try {
-      return node.text(List.of("KV.BACKUP", "FINISH", name, id));
-    } catch (StartException refused) {
-      if (!refused.getMessage().startsWith("wrong number of arguments")) {
-        throw refused;
+  /** Each step begins when all nodes have completed the one before. */
+  private void takeCopies(Map<String, NodeQuery> nodes, Map<String, String> failures) {
+    var holds = new BackupHolds();
+    var hold = List.of("KV.BACKUP", "HOLD", Integer.toString(holds.millis()));
+    while (true) {
+      prepare(nodes, failures);
+      int failuresBefore = failures.size();
+      var attempt = attempt(nodes, hold, failures);
+      if (attempt.isTaken && !attempt.hasFormerNode) {
+        return;
       }
-      return node.text(List.of("KV.BACKUP", "FINISH", name));
+      if (!attempt.hasFormerNode && failures.size() == failuresBefore && !holds.onTooShort(attempt.holdMillis)) {
+        throw new StartException("there is no backup: it took " + attempt.holdMillis + " ms to hold the nodes, allowed"
+            + " are " + BackupHolds.MAX_MILLIS + " ms. Try again when the disks have less work");
+      }
+      hold = attempt.hasFormerNode || hold.equals(FORMER_HOLD)
+          ? FORMER_HOLD
+          : List.of("KV.BACKUP", "HOLD", Integer.toString(holds.millis()));
+      if (new Patience().rest(BackupHolds.PAUSE_MILLIS)) {
+        throw new StartException("there is no backup: the command was interrupted");
+      }
     }
   }
 
-  private static void askAll(Map<String, NodeQuery> nodes, int millis, List<String> words,
-      Map<String, String> failures) {
-    askAll(nodes, node -> node.within(millis).text(words), failures);
+  /** A node stays prepared for a short time, and for longer after a repeated round. So a slow round is repeated. */
+  private void prepare(Map<String, NodeQuery> nodes, Map<String, String> failures) {
+    for (int round = 0; round < MAX_PREPARES; round++) {
+      long startMillis = SystemClock.now().steadyMillis();
+      askAll(nodes, node -> node.within(PREPARE_MILLIS).text(List.of("KV.BACKUP", "PREPARE", name)), failures);
+      long preparedMillis = round == 0 ? BackupHolds.SHORT_MILLIS : BackupSteps.PREPARED_MILLIS;
+      if (SystemClock.now().steadyMillis() - startMillis <= preparedMillis / 2) {
+        return;
+      }
+    }
+  }
+
+  /** Clients wait during the hold. So all connections are opened before it. */
+  private static Attempt attempt(Map<String, NodeQuery> nodes, List<String> hold, Map<String, String> failures) {
+    var opened = askAll(nodes, node -> node.within(BackupHolds.MAX_MILLIS).open(), failures);
+    try {
+      var left = new TreeMap<>(opened);
+      long startMillis = SystemClock.now().steadyMillis();
+      var held = askAll(left, node -> succeeds(node, hold, "wrong number of arguments"), failures);
+      long holdMillis = SystemClock.now().steadyMillis() - startMillis;
+      left.keySet().removeIf(node -> !held.get(node));
+      var taken = askAll(left, node -> succeeds(node, List.of("KV.BACKUP", "TAKE"), "TRYAGAIN"), failures);
+      nodes.keySet().removeAll(failures.keySet());
+      // A node of format 6 does not notice if its hold ends before another node is copied.
+      boolean isInTime = !hold.equals(FORMER_HOLD)
+          || SystemClock.now().steadyMillis() - startMillis < BackupHolds.MAX_MILLIS;
+      return new Attempt(isInTime && !taken.containsValue(false), held.containsValue(false), holdMillis);
+    } finally {
+      opened.values().forEach(NodeQuery.Conversation::close);
+    }
+  }
+
+  /** @param refusal the beginning of an error that is no failure of the node */
+  private static boolean succeeds(NodeQuery.Conversation node, List<String> words, String refusal) throws IOException {
+    try {
+      node.text(words);
+      return true;
+    } catch (StartException refused) {
+      if (!refused.getMessage().startsWith(refusal)) {
+        throw refused;
+      }
+      return false;
+    }
   }
 
   /** Asks all nodes at once, and removes those that fail. Returns the answers. */
-  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, AskedNode.Question<String> step,
+  private static <N, A> Map<String, A> askAll(Map<String, N> nodes, Step<N, A> step,
       Map<String, String> failures) {
-    var answers = new TreeMap<String, String>();
+    var answers = new TreeMap<String, A>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var asked = new TreeMap<String, Future<String>>();
-      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> step.ask(query))));
+      var asked = new TreeMap<String, Future<A>>();
+      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> step.at(query))));
       asked.forEach((node, answer) -> {
         try {
           answers.put(node, answer.get());

@@ -71,16 +71,44 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login, S
    * @throws IOException if the node cannot be reached
    */
   public String text(List<String> words) throws IOException {
-    var command = TorcCommand.of(words.getFirst(), words.subList(1, words.size()).toArray())
-        .within(Duration.ofMillis(timeoutMillis));
-    try {
-      var reply = connect().compose(
-          connection -> identify(connection).compose(known -> connection.send(command)).eventually(connection::close))
-          .await();
+    try (var conversation = open()) {
+      return conversation.text(words);
+    }
+  }
+
+  /** Connects, for commands that must follow each other without the round trips of a login. */
+  public Conversation open() throws IOException {
+    return new Conversation(await(connect().compose(connection -> identify(connection).map(connection)
+        .onFailure(stranger -> connection.close()))));
+  }
+
+  /** One connection to the node. */
+  public final class Conversation implements AutoCloseable {
+    private final TorcConnection connection;
+
+    private Conversation(TorcConnection connection) {
+      this.connection = connection;
+    }
+
+    /** As {@link NodeQuery#text}. */
+    public String text(List<String> words) throws IOException {
+      var reply = await(connection.send(TorcCommand.of(words.getFirst(), words.subList(1, words.size()).toArray())
+          .within(Duration.ofMillis(timeoutMillis))));
       if (reply.kind() != TorcReply.Kind.STRING) {
         throw new IOException("the answer is " + reply);
       }
       return reply.asText();
+    }
+
+    @Override
+    public void close() {
+      connection.close().otherwiseEmpty().await();
+    }
+  }
+
+  private <T> T await(Future<T> answer) throws IOException {
+    try {
+      return answer.await();
     } catch (TorcException failure) {
       if (failure.getCause() == null) {
         throw new StartException(refusal(failure.getMessage()), failure);

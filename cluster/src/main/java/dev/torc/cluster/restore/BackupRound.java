@@ -4,20 +4,23 @@ import dev.torc.cluster.ring.NodeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Leads the nodes through one backup. A step begins when all have completed the one before, so all copies are taken
- * while all nodes are held. A node that fails, is silent or is late takes no further part.
+ * while all nodes are held. If a hold has ended too early, all nodes begin another attempt ({@link BackupHolds}). A
+ * node that fails or is silent takes no further part.
  */
 public final class BackupRound {
   /** The names are sent. */
   public enum Step {
     PREPARE(600_000, 5_000),
-    /** The limits of this step and the next are together below the 10 s of a hold. */
+    /** The limits of this step and the next are together below the longest hold. */
     HOLD(5_500, 1_500),
     TAKE(3_000, 1_500),
-    /** It ends the hold. */
     UPLOAD(Long.MAX_VALUE, 30_000),
     END(0, 0);
 
@@ -32,26 +35,60 @@ public final class BackupRound {
 
   private record Heard(int steps, long atMillis) {}
 
+  private final Predicate<Set<NodeId>> isEnough;
   private final Map<NodeId, Heard> nodes = new TreeMap<>();
   private final Map<NodeId, String> failures = new TreeMap<>();
+  private final BackupHolds holds = new BackupHolds();
   private Step step = Step.PREPARE;
   private long sinceMillis;
 
-  public BackupRound(List<NodeId> members, long nowMillis) {
+  // Of the present attempt.
+  private int attempt;
+  private int failuresBefore;
+  /** How long each node has needed for the step {@link Step#HOLD}. */
+  private final Map<NodeId, Long> heldMillis = new TreeMap<>();
+  /** The nodes whose hold has ended before the step {@link Step#TAKE}. */
+  private final Set<NodeId> late = new TreeSet<>();
+
+  /** @param isEnough whether the copies of these nodes have each acknowledged write */
+  public BackupRound(List<NodeId> members, Predicate<Set<NodeId>> isEnough, long nowMillis) {
+    this.isEnough = isEnough;
     members.forEach(node -> nodes.put(node, new Heard(0, nowMillis)));
     sinceMillis = nowMillis;
   }
 
-  /** @param steps that the node has completed */
-  public void onProgress(NodeId node, int steps, long nowMillis) {
-    if (nowMillis - sinceMillis <= step.mostMillis) {
-      nodes.replace(node, new Heard(steps, nowMillis));
+  /** Counts from 0. */
+  public int attempt() {
+    return attempt;
+  }
+
+  public int holdMillis() {
+    return holds.millis();
+  }
+
+  public boolean takesPart(NodeId node) {
+    return nodes.containsKey(node);
+  }
+
+  /** @param steps that the node has completed in that attempt */
+  public void onProgress(NodeId node, int ofAttempt, int steps, boolean isLate, long nowMillis) {
+    if (nowMillis - sinceMillis > step.mostMillis || !takesPart(node)) {
+      return;
+    }
+    nodes.put(node, new Heard(ofAttempt == attempt ? steps : 0, nowMillis));
+    if (ofAttempt == attempt && step == Step.HOLD && steps > step.ordinal()) {
+      heldMillis.putIfAbsent(node, nowMillis - sinceMillis);
+    }
+    if (ofAttempt == attempt && isLate) {
+      late.add(node);
     }
   }
 
   public void onFailure(NodeId node, String why) {
     if (nodes.remove(node) != null) {
       failures.put(node, why);
+      heldMillis.remove(node);
+      late.remove(node);
     }
   }
 
@@ -64,11 +101,44 @@ public final class BackupRound {
         onFailure(node, "it does not answer");
       }
     }
-    if (step != Step.END && awaited().isEmpty()) {
-      step = nodes.isEmpty() ? Step.END : Step.values()[step.ordinal() + 1];
+    boolean pauses = step == Step.PREPARE && attempt > 0 && nowMillis - sinceMillis < BackupHolds.PAUSE_MILLIS;
+    if (step != Step.END && awaited().isEmpty() && !pauses) {
+      step = following(nowMillis);
       sinceMillis = nowMillis;
     }
     return step;
+  }
+
+  private Step following(long nowMillis) {
+    if (step == Step.PREPARE) {
+      failuresBefore = failures.size();
+    } else if (!late.isEmpty() && isRepeated()) {
+      attempt++;
+      heldMillis.clear();
+      late.clear();
+      nodes.replaceAll((node, heard) -> new Heard(0, nowMillis));
+      return Step.PREPARE;
+    }
+    List.copyOf(late).forEach(node -> onFailure(node, "the nodes were not held within " + holds.millis() + " ms"));
+    return nodes.isEmpty() ? Step.END : Step.values()[step.ordinal() + 1];
+  }
+
+  private boolean isRepeated() {
+    if (holds.isLastShort()) {
+      leaveOutSlowNodes();
+    }
+    return failures.size() > failuresBefore
+        || holds.onTooShort(heldMillis.values().stream().reduce(0L, Math::max));
+  }
+
+  /** All clients would wait for a node with a sick disk. */
+  private void leaveOutSlowNodes() {
+    var quick = new TreeSet<>(heldMillis.keySet());
+    quick.removeIf(node -> heldMillis.get(node) > holds.millis() / 2);
+    if (isEnough.test(quick)) {
+      heldMillis.keySet().stream().filter(node -> !quick.contains(node)).toList().forEach(node -> onFailure(node,
+          "writes would have waited " + heldMillis.get(node) + " ms for it, and the other copies are enough"));
+    }
   }
 
   private List<NodeId> awaited() {

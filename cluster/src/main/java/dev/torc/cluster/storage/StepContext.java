@@ -36,12 +36,8 @@ public interface StepContext extends Stamper {
 
   /**
    * Whether the databases of all nodes are being copied. They are not copied at the same moment, so meanwhile nothing
-   * may disappear from one node that another node has:
-   * <ul>
-   * <li>The store removes no record and no hint. Otherwise a record could move from a node that is copied late to one
-   * that was copied early, and would be in no copy.
-   * <li>No batch gets a vote. Otherwise one copy could show that it has happened, and another that it has not.
-   * </ul>
+   * may disappear from one node that another node has, and the store removes no record and no hint. Otherwise a record
+   * could move from a node that is copied late to one that was copied early, and would be in no copy.
    */
   default boolean keepsAll() {
     return false;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.cluster.ring.NodeId;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BackupRoundTest {
@@ -12,11 +14,13 @@ class BackupRoundTest {
   private static final NodeId B = new NodeId(2);
   private static final long HOUR = 3_600_000;
 
-  private final BackupRound round = new BackupRound(List.of(A, B), 0);
+  private boolean isOneEnough;
+  private long millis;
+  private final BackupRound round = new BackupRound(List.of(A, B), nodes -> isOneEnough && !nodes.isEmpty(), 0);
 
   private Step after(int ofA, int ofB, long nowMillis) {
-    round.onProgress(A, ofA, nowMillis);
-    round.onProgress(B, ofB, nowMillis);
+    round.onProgress(A, round.attempt(), ofA, false, nowMillis);
+    round.onProgress(B, round.attempt(), ofB, false, nowMillis);
     return round.next(nowMillis);
   }
 
@@ -40,9 +44,72 @@ class BackupRoundTest {
 
   @Test
   void aSilentNodeDoesNotStopTheOthers() {
-    round.onProgress(A, 1, 6_000);
+    round.onProgress(A, 0, 1, false, 6_000);
     assertThat(round.next(6_000)).isEqualTo(Step.HOLD);
     assertThat(round.failures()).containsOnlyKeys(B);
+  }
+
+  /** One attempt, in which the nodes need these times for their locks. Returns the limit of its hold. */
+  private int attempt(long ofA, long ofB) {
+    int holdMillis = round.holdMillis();
+    millis += BackupHolds.PAUSE_MILLIS;
+    assertThat(after(1, 1, millis)).isEqualTo(Step.HOLD);
+    round.onProgress(A, round.attempt(), 2, false, millis + ofA);
+    round.onProgress(B, round.attempt(), 2, false, millis + ofB);
+    long tookMillis = round.takesPart(B) ? Math.max(ofA, ofB) : ofA;
+    millis += tookMillis;
+    assertThat(round.next(millis)).isEqualTo(Step.TAKE);
+    List.of(A, B).forEach(node -> round.onProgress(node, round.attempt(), 3, tookMillis >= holdMillis, millis));
+    return holdMillis;
+  }
+
+  private List<Integer> holdsUntilUpload(long ofA, long ofB) {
+    var holds = new ArrayList<Integer>();
+    do {
+      holds.add(attempt(ofA, ofB));
+    } while (round.next(millis) == Step.PREPARE);
+    assertThat(round.next(millis)).isEqualTo(Step.UPLOAD);
+    return holds;
+  }
+
+  @Test
+  void afterAHoldThatWasTooShortAllNodesPauseAndBeginAgain() {
+    attempt(10, 900);
+
+    assertThat(round.next(millis)).isEqualTo(Step.PREPARE);
+    round.onProgress(A, 0, 3, true, millis);
+    round.onProgress(B, 0, 3, true, millis);
+    assertThat(round.next(millis + BackupHolds.PAUSE_MILLIS)).as("after answers of the first one")
+        .isEqualTo(Step.PREPARE);
+    assertThat(holdsUntilUpload(10, 10)).containsExactly(BackupHolds.SHORT_MILLIS);
+    assertThat(round.failures()).isEmpty();
+  }
+
+  @Test
+  void theHoldsOfASlowClusterGrowUntilTheBackupSucceeds() {
+    assertThat(holdsUntilUpload(10, 2_000)).containsExactly(700, 700, 700, 700, 3_000);
+    assertThat(round.failures()).isEmpty();
+  }
+
+  @Test
+  void noHoldGrowsForASlowNodeWhoseCopyIsNotNeeded() {
+    isOneEnough = true;
+
+    assertThat(holdsUntilUpload(10, 2_000)).containsOnly(BackupHolds.SHORT_MILLIS);
+    assertThat(round.failures()).containsOnlyKeys(B);
+  }
+
+  @Test
+  void noHoldGrowsForANodeThatIsLost() {
+    IntStream.range(0, 3).forEach(failed -> {
+      attempt(900, 900);
+      round.next(millis);
+    });
+    attempt(900, 900);
+    round.onFailure(B, "it has stopped");
+
+    assertThat(round.next(millis)).isEqualTo(Step.PREPARE);
+    assertThat(holdsUntilUpload(10, 10)).containsExactly(BackupHolds.SHORT_MILLIS);
   }
 
   @Test

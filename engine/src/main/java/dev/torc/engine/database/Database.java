@@ -77,6 +77,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private volatile long maxHintBytes = Long.MAX_VALUE;
   private volatile long keepsUntilMillis = Long.MIN_VALUE;
   private volatile long defersUntilMillis = Long.MIN_VALUE;
+  private volatile long holdsUntilMillis = Long.MIN_VALUE;
 
   private Database(EngineConfig config, EngineHost host) {
     this.config = config;
@@ -209,10 +210,9 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     return refusal.line();
   }
 
-  /** Begins a hold of this length for a backup ({@link dev.torc.cluster.storage.StepContext#keepsAll}). */
+  /** For this time the store removes nothing ({@link dev.torc.cluster.storage.StepContext#keepsAll}). */
   public void keepAll(long millis) {
     keepsUntilMillis = now().steadyMillis() + millis;
-    deferLargeBatches(millis);
   }
 
   public void deferLargeBatches(long millis) {
@@ -220,7 +220,16 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   }
 
   public boolean defersLargeBatches() {
-    return now().steadyMillis() < defersUntilMillis;
+    return now().steadyMillis() < defersUntilMillis || holdsVotes();
+  }
+
+  /** For this time the ledger votes for no batch. */
+  public void holdVotes(long millis) {
+    holdsUntilMillis = now().steadyMillis() + millis;
+  }
+
+  public boolean holdsVotes() {
+    return now().steadyMillis() < holdsUntilMillis;
   }
 
   @Override

@@ -20,7 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.DBOptions;
@@ -436,11 +435,13 @@ public final class Tables implements AutoCloseable {
     return onDisk.get() >= unsyncedWrites.get();
   }
 
-  /** Makes a copy of the database as it is now. Its table files are hard links. */
-  public void copyTo(Path directory) throws RocksDBException {
-    try (var checkpoint = Checkpoint.create(db)) {
-      checkpoint.createCheckpoint(directory.toString());
-    }
+  /**
+   * Makes a copy of the database in a new directory.
+   *
+   * @param onFixed is called before any file is written. The copy lacks all later writes
+   */
+  public void copyTo(Path directory, Runnable onFixed) throws RocksDBException, IOException {
+    DatabaseCopy.make(db, directory, onFixed);
   }
 
   /** Checks each block of each table file, also those that no read needs. The error names the file. */

@@ -169,10 +169,16 @@ public sealed interface KvCommand extends Command {
   /** Writes what is in memory to files. */
   record BackupPrepare(String name) implements Backup {}
 
-  /** For some seconds the node removes nothing, so that the copies of all nodes fit together. */
-  record BackupHold() implements Backup {}
+  /**
+   * The node votes on no batch for a moment, so that the copies of all nodes fit together.
+   *
+   * @param millis the longest time of the hold; 0 if the command names none
+   */
+  record BackupHold(int millis) implements Backup {
+    public static final int MAX_MILLIS = 10_000;
+  }
 
-  /** Copies the database. */
+  /** Takes the copy of the database. */
   record BackupTake() implements Backup {}
 
   /**

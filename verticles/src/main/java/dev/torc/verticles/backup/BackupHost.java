@@ -1,6 +1,7 @@
 package dev.torc.verticles.backup;
 
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.BackupSteps;
@@ -8,7 +9,8 @@ import dev.torc.protocol.Bytes;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.List;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -17,11 +19,11 @@ import java.util.function.Supplier;
  *
  * @param time the confirmed one, so that a jump of one clock dates no backup
  * @param commands counts those of clients
- * @param others sends an order to all other nodes that are up, and waits a second at most for their answers
+ * @param peers sends an order to another node. The result is its answer, or empty after a second without one
  */
 public record BackupHost(BackupSettings settings, Supplier<ClusterView> view, BackupSteps steps, Supplier<Moment> time,
     LongSupplier commands,
-    Function<Bytes, List<Bytes>> others) {
+    BiFunction<NodeId, Bytes, CompletableFuture<List<Bytes>>> peers) {
   long wallMillis() {
     return time.get().wallMillis();
   }

@@ -12,26 +12,32 @@ import java.util.Optional;
  * What the node that leads a backup asks of all nodes, again and again.
  *
  * @param lease an object that the leader has written. A node that does not find it has another target
+ * @param attempt counts from 0. From format 7 on
+ * @param holdMillis the longest time of its hold; 0 if a node may have format 6
  * @param takenMillis of a backup that is complete; else 0
  */
-record BackupOrder(String id, String name, String target, String lease, BackupRound.Step step, long takenMillis) {
+record BackupOrder(String id, String name, String target, String lease, BackupRound.Step step, int attempt,
+    int holdMillis, long takenMillis) {
   /**
    * The answer of one node.
    *
-   * @param steps that it has completed
+   * @param steps that it has completed in this attempt
+   * @param isLate whether its hold has ended too early
    * @param failure empty if there is none
    * @param whole the slots in which its copy has all that it has acknowledged. A node of format 5 only says whether
    *   these are all
    */
-  record Progress(NodeId node, int steps, String failure, SlotSet whole, Optional<BackupManifest.Copy> copy) {
+  record Progress(NodeId node, int attempt, int steps, boolean isLate, String failure, SlotSet whole,
+      Optional<BackupManifest.Copy> copy) {
     static Progress failed(NodeId node, String why) {
-      return new Progress(node, 0, why, SlotSet.NONE, Optional.empty());
+      return new Progress(node, 0, 0, false, why, SlotSet.NONE, Optional.empty());
     }
 
     static Progress of(Bytes encoded) {
       var json = new JsonObject(encoded.text());
       var slots = BitSet.valueOf(json.getBinary("slots", new byte[0]));
-      return new Progress(new NodeId(json.getLong("node")), json.getInteger("steps"), json.getString("failure"),
+      return new Progress(new NodeId(json.getLong("node")), json.getInteger("attempt", 0), json.getInteger("steps"),
+          json.getBoolean("late", false), json.getString("failure"),
           json.getBoolean("whole") ? SlotSet.ALL : SlotSet.where(slots::get),
           Optional.ofNullable(json.getJsonObject("copy")).map(BackupManifest.Copy::of));
     }
@@ -41,19 +47,20 @@ record BackupOrder(String id, String name, String target, String lease, BackupRo
       whole.ranges().forEach(range -> slots.set(range.from(), range.to() + 1));
       return Bytes.of(JsonObject.of("node", node.value(), "steps", steps, "failure", failure, "whole",
           whole.equals(SlotSet.ALL), "slots", slots.toByteArray(), "copy",
-          copy.map(BackupManifest.Copy::json).orElse(null)).encode());
+          copy.map(BackupManifest.Copy::json).orElse(null)).put("attempt", attempt).put("late", isLate).encode());
     }
   }
 
   static BackupOrder of(Bytes encoded) {
     var json = new JsonObject(encoded.text());
     return new BackupOrder(json.getString("id"), json.getString("name"), json.getString("target"),
-        json.getString("lease"), BackupRound.Step.valueOf(json.getString("step")), json.getLong("taken"));
+        json.getString("lease"), BackupRound.Step.valueOf(json.getString("step")), json.getInteger("attempt", 0),
+        json.getInteger("hold", 0), json.getLong("taken"));
   }
 
   Bytes encoded() {
     return Bytes.of(JsonObject
         .of("id", id, "name", name, "target", target, "lease", lease, "step", step.name(), "taken", takenMillis)
-        .encode());
+        .put("attempt", attempt).put("hold", holdMillis).encode());
   }
 }

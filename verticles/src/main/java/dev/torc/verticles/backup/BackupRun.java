@@ -1,5 +1,6 @@
 package dev.torc.verticles.backup;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.restore.BackupRound;
@@ -19,9 +20,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,8 +35,10 @@ final class BackupRun {
   private static final long HELD_POLL_MILLIS = 2;
   private static final long POLL_MILLIS = 200;
 
+  private record Answer(Progress progress, long atMillis) {}
+
   private final BackupHost host;
-  private final Function<BackupOrder, Progress> own;
+  private final Function<BackupOrder, CompletableFuture<Progress>> own;
   private final BackupArchive archive;
   private final String name;
   private final String id = UUID.randomUUID().toString();
@@ -43,7 +47,8 @@ final class BackupRun {
   private final Set<Topology> topologies = new LinkedHashSet<>();
 
   /** @param own passes an order to this node */
-  BackupRun(BackupHost host, Function<BackupOrder, Progress> own, BackupArchive archive, String name) {
+  BackupRun(BackupHost host, Function<BackupOrder, CompletableFuture<Progress>> own, BackupArchive archive,
+      String name) {
     this.host = host;
     this.own = own;
     this.archive = archive;
@@ -65,7 +70,8 @@ final class BackupRun {
       archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, isNamed, enough(lead(lease))), lease);
       completeMillis = takenMillis;
     } finally {
-      ask(new BackupOrder(id, name, archive.toString(), "", Step.END, completeMillis));
+      ask(new BackupOrder(id, name, archive.toString(), "", Step.END, 0, 0, completeMillis),
+          host.view().get()::isAlive);
       tidy(completeMillis != 0);
     }
     lines.add("The backup " + name + " is complete at " + archive + ".");
@@ -75,13 +81,16 @@ final class BackupRun {
   private Map<NodeId, String> lead(TargetLease lease) throws InterruptedException {
     var view = host.view().get();
     var members = view.ringMembers().stream().map(Member::id).toList();
-    var round = new BackupRound(members, nowMillis());
+    var round = new BackupRound(members, this::covers, nowMillis());
     members.stream().filter(node -> !view.isAlive(node)).forEach(node -> round.onFailure(node, "it is down"));
     for (var step = Step.PREPARE; step != Step.END; step = round.next(nowMillis())) {
       boolean isHeld = step == Step.HOLD || step == Step.TAKE;
-      for (var report : ask(new BackupOrder(id, name, archive.toString(), lease.name(), step, 0))) {
+      var order = new BackupOrder(id, name, archive.toString(), lease.name(), step, round.attempt(),
+          view.format() > Format.SIXTH ? round.holdMillis() : 0, 0);
+      for (var answer : ask(order, round::takesPart)) {
+        var report = answer.progress;
         reports.put(report.node(), report);
-        round.onProgress(report.node(), report.steps(), nowMillis());
+        round.onProgress(report.node(), report.attempt(), report.steps(), report.isLate(), answer.atMillis);
         if (!report.failure().isEmpty()) {
           round.onFailure(report.node(), report.failure());
         }
@@ -91,16 +100,37 @@ final class BackupRun {
       }
       if (round.next(nowMillis()) == step) {
         Thread.sleep(isHeld ? HELD_POLL_MILLIS : POLL_MILLIS);
-        lease.renew();
+        if (!isHeld) {
+          lease.renew();
+        }
       }
     }
     reports.keySet().removeIf(node -> !members.contains(node) || round.failures().containsKey(node));
     return round.failures();
   }
 
-  private List<Progress> ask(BackupOrder order) {
-    return Stream.concat(Stream.of(own.apply(order)), host.others().apply(order.encoded()).stream().map(Progress::of))
-        .toList();
+  /** All nodes that are up get the order. A silent one that is not awaited would make each hold too short. */
+  private List<Answer> ask(BackupOrder order, Predicate<NodeId> isAwaited) {
+    var view = host.view().get();
+    var encoded = order.encoded();
+    var awaited = new ArrayList<CompletableFuture<List<Answer>>>();
+    for (var node : view.members().stream().map(Member::id).toList()) {
+      if (!node.equals(view.self().id()) && view.isAlive(node)) {
+        var answer = host.peers().apply(node, encoded)
+            .thenApply(all -> all.stream().map(it -> new Answer(Progress.of(it), nowMillis())).toList());
+        awaited.addAll(isAwaited.test(node) ? List.of(answer) : List.of());
+      }
+    }
+    var ofThisNode = own.apply(order).thenApply(it -> List.of(new Answer(it, nowMillis())));
+    awaited.addAll(isAwaited.test(view.self().id()) ? List.of(ofThisNode) : List.of());
+    return awaited.stream().flatMap(answer -> answer.join().stream()).toList();
+  }
+
+  /** Whether the copies of these nodes have each acknowledged write. */
+  private boolean covers(Set<NodeId> nodes) {
+    return !topologies.isEmpty()
+        && new FormerCluster(List.copyOf(topologies), ReplicaCounts.of(host.view().get().policies()))
+            .slotsInDoubt((node, slot) -> nodes.contains(node) && reports.get(node).whole().contains(slot)) == 0;
   }
 
   /** A backup that may lack acknowledged writes must not replace a complete one. */
@@ -110,8 +140,7 @@ final class BackupRun {
         .collect(Collectors.groupingBy(failures::get, TreeMap::new,
             Collectors.mapping(view::name, Collectors.joining(", "))));
     var lacks = byReason.entrySet().stream().map(it -> "no copy of " + it.getValue() + ": " + it.getKey()).toList();
-    if (topologies.isEmpty() || new FormerCluster(List.copyOf(topologies), ReplicaCounts.of(view.policies()))
-        .slotsInDoubt((node, slot) -> reports.containsKey(node) && reports.get(node).whole().contains(slot)) > 0) {
+    if (!covers(reports.keySet())) {
       var behind = reports.values().stream().filter(it -> !it.whole().equals(SlotSet.ALL))
           .map(it -> view.name(it.node())).sorted().collect(Collectors.joining(", "));
       throw new BackupException("there is no backup, because it needs half of the replicas of each key; "

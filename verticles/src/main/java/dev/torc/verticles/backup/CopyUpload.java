@@ -9,6 +9,8 @@ import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +19,8 @@ final class CopyUpload implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyUpload.class);
   /** The leader may wait two minutes for the target. */
   private static final long SILENCE_MILLIS = 150_000;
+  /** The answer to an order waits so long for the end of a step of the hold. That saves the leader a round trip. */
+  private static final long ANSWER_MILLIS = 400;
   private static final int RESTS_BESIDE_CLIENTS = 2;
 
   final BackupOrder first;
@@ -27,6 +31,10 @@ final class CopyUpload implements Runnable {
   private volatile Progress progress;
   private volatile boolean isOver;
   private Step wanted = Step.PREPARE;
+  private BackupOrder latest;
+  /** Ends with the next change of the progress. */
+  private CompletableFuture<Progress> change = new CompletableFuture<>();
+  private boolean isPrepared;
   private long orderedMillis = SystemClock.now().steadyMillis();
   /** 0 until the copy is complete. */
   private volatile long restedMillis;
@@ -34,20 +42,40 @@ final class CopyUpload implements Runnable {
 
   CopyUpload(BackupOrder first, BackupHost host, PieceUpload pieces) {
     this.first = first;
+    this.latest = first;
     this.host = host;
     this.pieces = pieces;
     this.self = host.view().get().self();
-    this.progress = new Progress(self.id(), 0, "", SlotSet.NONE, Optional.empty());
+    this.progress = new Progress(self.id(), first.attempt(), 0, false, "", SlotSet.NONE, Optional.empty());
   }
 
   /** A node that has missed a step is no part of the backup. */
-  synchronized Progress onOrder(Step step) {
+  synchronized CompletableFuture<Progress> onOrder(BackupOrder order) {
     orderedMillis = SystemClock.now().steadyMillis();
-    if (step.compareTo(wanted) > 0) {
-      wanted = step.ordinal() > progress.steps() ? Step.END : step;
-      notifyAll();
+    var step = order.step();
+    if (order.attempt() > latest.attempt()) {
+      want(step == Step.PREPARE && wanted == Step.TAKE && progress.steps() > wanted.ordinal() ? step : Step.END, order);
+    } else if (step.compareTo(wanted) > 0 && (order.attempt() == latest.attempt() || step == Step.END)) {
+      want(step.ordinal() > progress.steps() || progress.attempt() != order.attempt() ? Step.END : step, order);
     }
-    return progress;
+    if (step == Step.PREPARE && wanted == step && progress.steps() == Step.HOLD.ordinal()) {
+      host.steps().stayPrepared();
+    }
+    return (wanted == Step.HOLD || wanted == Step.TAKE) && progress.steps() == wanted.ordinal()
+        ? change.copy().completeOnTimeout(progress, ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+        : CompletableFuture.completedFuture(progress);
+  }
+
+  private void want(Step step, BackupOrder order) {
+    wanted = step;
+    latest = order;
+    notifyAll();
+  }
+
+  private synchronized void report(Progress next) {
+    progress = next;
+    change.complete(next);
+    change = new CompletableFuture<>();
   }
 
   boolean isOver() { return isOver; }
@@ -63,10 +91,10 @@ final class CopyUpload implements Runnable {
       LOG.warn("this node has no copy in the backup {}: {}", first.name(), failed.getMessage());
       last = Progress.failed(self.id(), String.valueOf(failed.getMessage()));
     } finally {
-      host.steps().discardUpload(isCopying() && progress.steps() > Step.HOLD.ordinal());
+      host.steps().discardUpload(isCopying() && isPrepared);
       isOver = true;
     }
-    progress = last;
+    report(last);
   }
 
   private Progress follow(BackupArchive archive) throws IOException {
@@ -74,25 +102,42 @@ final class CopyUpload implements Runnable {
       throw new BackupException(archive + " is not the same place on all nodes; check its mount");
     }
     host.steps().discardUpload(false);
-    host.steps().prepare(BackupSteps.UPLOAD);
-    advanceTo(Step.HOLD);
-    host.steps().hold();
-    advanceTo(Step.TAKE);
-    var whole = host.steps().wholeSlots();
-    host.steps().take();
-    advanceTo(Step.UPLOAD);
+    var order = first;
+    do {
+      order = attempt(order.attempt());
+    } while (order.step() == Step.PREPARE);
     var directory = host.steps().finish(BackupSteps.UPLOAD, first.name(), first.id(), host.policies());
     restedMillis = SystemClock.now().steadyMillis();
     var copy = pieces.upload(directory, self.id().toString(), self.name(), archive, this::rest);
-    return new Progress(self.id(), Step.END.ordinal(), "", whole, Optional.of(copy));
+    return new Progress(self.id(), order.attempt(), Step.END.ordinal(), false, "", progress.whole(), Optional.of(copy));
   }
 
-  private synchronized void advanceTo(Step next) {
-    progress = new Progress(self.id(), next.ordinal(), "", SlotSet.NONE, Optional.empty());
-    while (wanted != next) {
-      host.steps().stayPrepared();
+  /** Returns the order that follows it: to upload the copy, or to prepare another attempt. */
+  private BackupOrder attempt(int number) {
+    var steps = host.steps();
+    steps.prepare(BackupSteps.UPLOAD);
+    isPrepared = true;
+    var whole = steps.wholeSlots();
+    int holdMillis = advanceTo(Step.HOLD, number, false, whole).holdMillis();
+    if (holdMillis == 0) {
+      steps.hold();
+    } else {
+      steps.hold(holdMillis);
+    }
+    advanceTo(Step.TAKE, number, false, whole);
+    boolean isLate = !steps.take();
+    var stillWhole = steps.wholeSlots();
+    return advanceTo(Step.UPLOAD, number, isLate,
+        SlotSet.where(slot -> whole.contains(slot) && stillWhole.contains(slot)));
+  }
+
+  /** Returns the next order. */
+  private synchronized BackupOrder advanceTo(Step next, int attempt, boolean isLate, SlotSet whole) {
+    report(new Progress(self.id(), attempt, next.ordinal(), isLate, "", whole, Optional.empty()));
+    while (wanted == Step.END || (wanted != next && latest.attempt() == attempt)) {
       pause(1_000);
     }
+    return latest;
   }
 
   /** Keeps the configured rate, and yields to clients. */

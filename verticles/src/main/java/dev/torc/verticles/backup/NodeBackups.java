@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -98,24 +99,25 @@ public final class NodeBackups implements AutoCloseable {
 
   // ---- the part of this node
 
-  /** It does not block. */
-  public Bytes answer(Bytes order) {
-    return onOrder(BackupOrder.of(order)).encoded();
+  /** It does not block. The reply may come on any thread. */
+  public void answer(Bytes order, Consumer<Bytes> reply) {
+    var unused = onOrder(BackupOrder.of(order)).thenApply(Progress::encoded).thenAccept(reply);
   }
 
-  private synchronized Progress onOrder(BackupOrder order) {
+  private synchronized CompletableFuture<Progress> onOrder(BackupOrder order) {
     if (order.takenMillis() != 0 && List.of("", order.target()).contains(host.settings().target())) {
       newestMillis.accumulateAndGet(order.takenMillis(), Math::max);
       trouble = "";
     }
     if (upload == null || !upload.first.id().equals(order.id())) {
       if (order.step() != Step.PREPARE || isUploading() || threads.isShutdown()) {
-        return Progress.failed(host.view().get().self().id(), isUploading() ? BUSY : "it was restarted");
+        return CompletableFuture
+            .completedFuture(Progress.failed(host.view().get().self().id(), isUploading() ? BUSY : "it was restarted"));
       }
       upload = new CopyUpload(order, host, pieces);
       threads.execute(upload);
     }
-    return upload.onOrder(order.step());
+    return upload.onOrder(order);
   }
 
   private synchronized boolean isUploading() { return upload != null && !upload.isOver(); }

@@ -13,7 +13,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BackupOrderTest {
   @Test
   void aNodeThatGainsSlotsReportsThoseThatItHasWhole() {
-    var progress = new BackupOrder.Progress(new NodeId(1), 4, "", SlotSet.of(0, 9, 10, 16_383), Optional.empty());
+    var progress = new BackupOrder.Progress(new NodeId(1), 2, 4, true, "", SlotSet.of(0, 9, 10, 16_383),
+        Optional.empty());
 
     assertThat(BackupOrder.Progress.of(progress.encoded())).isEqualTo(progress);
     assertThat(progress.encoded().text()).as("for a leader of format 5").contains("\"whole\":false");

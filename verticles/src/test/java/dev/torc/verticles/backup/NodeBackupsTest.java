@@ -8,6 +8,7 @@ import dev.torc.verticles.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -68,7 +69,8 @@ class NodeBackupsTest {
     try (var node = start();
         var archive = new BackupArchive(target.toString(), settings);
         var backups = new NodeBackups(new BackupHost(settings, node.state()::view, node.state().engine().backup(),
-            () -> new Moment(steadyMillis.get(), wallMillis.get()), () -> 0, order -> List.of()))) {
+            () -> new Moment(steadyMillis.get(), wallMillis.get()), () -> 0,
+            (peer, order) -> CompletableFuture.completedFuture(List.of())))) {
       backups.start();
       steadyMillis.set(1);
       wallMillis.set(dueMillis + MONTH_MILLIS);

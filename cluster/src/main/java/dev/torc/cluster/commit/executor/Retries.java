@@ -137,6 +137,10 @@ final class Retries {
       }
     } else if (votes.lacksDisks() && execution.runsAlone && draft.jobs.size() == 1) {
       execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
+    } else if (votes.wereHeldBack() && execution.mayTakeLonger()
+        && execution.leftMillis(context) < context.config().timeoutMillis()) {
+      // The hold of a slow cluster may outlast the request.
+      execution.answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
     } else {
       execution.runsAlone |= votes.lacksDisks();
     }

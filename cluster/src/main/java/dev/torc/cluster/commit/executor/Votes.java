@@ -132,6 +132,10 @@ final class Votes {
     return failure.map(BatchAnswer.DECIDING::equals).orElse(!conflicts.isEmpty());
   }
 
+  boolean wereHeldBack() {
+    return failure.filter(BatchAnswer.HELD_BACK::equals).isPresent();
+  }
+
   boolean hasNo() {
     return !no.isEmpty();
   }

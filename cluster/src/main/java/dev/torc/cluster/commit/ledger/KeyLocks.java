@@ -34,7 +34,7 @@ public final class KeyLocks {
   /**
    * Stands for the locks of a ledger that is not loaded. A wait for it is one for all locks that the ledger then has.
    */
-  static final List<Long> UNKNOWN = List.of(0L, 0L);
+  public static final List<Long> UNKNOWN = List.of(0L, 0L);
 
   private static final int MOST_CONTENDED = 1_024;
 

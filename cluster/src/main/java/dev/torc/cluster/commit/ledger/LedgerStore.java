@@ -57,11 +57,11 @@ public interface LedgerStore {
   /** Whether the rows may be those of an older copy of the disk. */
   boolean isInDoubt();
 
-  /** As {@link StepContext#keepsAll}. */
-  boolean keepsAll();
+  /** Whether a backup forbids votes. Otherwise one copy could show a batch, and another copy lack a part of it. */
+  boolean holdsVotes();
 
   /** Whether a backup is about to begin, or has begun. It could not wait for the end of a further large batch. */
   default boolean defersLargeBatches() {
-    return keepsAll();
+    return holdsVotes();
   }
 }

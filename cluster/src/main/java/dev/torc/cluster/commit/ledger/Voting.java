@@ -39,7 +39,6 @@ final class Voting {
   private static final long NO_BATCH = 0;
   private static final StoreAnswer YES = new BatchAnswer.Yes();
   private static final StoreAnswer UNSTAGED = busy("the replica lacks pieces of the batch, or takes no more");
-  private static final StoreAnswer HELD_BACK = busy("a backup is being taken");
 
   private final LedgerStore store;
   private final KeyLocks locks;
@@ -226,8 +225,8 @@ final class Voting {
     if (header.stampMillis() <= fence) {
       return Optional.of(new BatchAnswer.Fenced(fence));
     }
-    if (store.keepsAll()) {
-      return Optional.of(HELD_BACK);
+    if (store.holdsVotes()) {
+      return Optional.of(BatchAnswer.HELD_BACK);
     }
     if (entries.bytes() > store.budgetBytes()) {
       return Optional.of(overBudget(store));

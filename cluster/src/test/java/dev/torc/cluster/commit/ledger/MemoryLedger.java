@@ -170,7 +170,7 @@ final class MemoryLedger implements LedgerStore {
   }
 
   @Override
-  public boolean keepsAll() {
+  public boolean holdsVotes() {
     return false;
   }
 }

@@ -53,6 +53,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
   private Ledger<Effect.Store> ledger;
   /** Changes when the process ends. */
   private long life;
+  private long heldUntilMillis = Long.MIN_VALUE;
 
   SimLedger(SimCluster cluster, SimNode node, SimDisk disk) {
     this.cluster = cluster;
@@ -269,7 +270,12 @@ public final class SimLedger implements LedgerStore, LedgerState {
   public boolean isInDoubt() { return disk.store().disks().isInDoubt(); }
 
   @Override
-  public boolean keepsAll() {
-    return false;
+  public boolean holdsVotes() {
+    return cluster.kernel().now() < heldUntilMillis;
+  }
+
+  /** As for a backup. */
+  public void holdVotes(long millis) {
+    heldUntilMillis = cluster.kernel().now() + millis;
   }
 }

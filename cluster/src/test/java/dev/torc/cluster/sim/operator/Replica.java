@@ -347,7 +347,7 @@ final class Replica implements LedgerStore {
   public boolean isInDoubt() { return node.isInDoubt(); }
 
   @Override
-  public boolean keepsAll() {
+  public boolean holdsVotes() {
     return false;
   }
 }

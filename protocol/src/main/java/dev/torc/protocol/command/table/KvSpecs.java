@@ -62,11 +62,12 @@ final class KvSpecs {
     backup.row("PREPARE name", 3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of bytes in memory.",
         "Prepares a copy of this node's database.",
         words -> new KvCommand.BackupPrepare(BackupParsing.name(words)));
-    backup.row("HOLD", 2, "admin", KeyRange.NONE, SINCE, "O(1)",
-        "For 10 seconds, this node removes nothing and holds back all ordered writes.",
-        words -> new KvCommand.BackupHold());
+    backup.row("HOLD [milliseconds]", -2, "admin", KeyRange.NONE, SINCE, "O(1)",
+        "This node holds back all ordered writes, for the given time at most. The default is 700 ms.",
+        words -> new KvCommand.BackupHold(BackupParsing.holdMillis(words)));
     backup.row("TAKE", 2, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
-        "Copies this node's database while it is held.", words -> new KvCommand.BackupTake());
+        "Takes the copy of this node's database, if it is still held. It ends a hold with a given time.",
+        words -> new KvCommand.BackupTake());
     backup.row("FINISH name [id]", -3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
         "Ends the hold, and returns the directory of the complete copy. The id marks the copies of one backup.",
         words -> new KvCommand.BackupFinish(BackupParsing.name(words), BackupParsing.id(words)));

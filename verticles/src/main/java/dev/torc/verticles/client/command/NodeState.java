@@ -10,6 +10,7 @@ import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.backup.BackupHost;
 import dev.torc.verticles.backup.NodeBackups;
 import dev.torc.verticles.client.connection.ClientRegistry;
+import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.gossip.ClusterView;
@@ -39,7 +40,8 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
       ClientRegistry clients, CommandMeters meters, String runId) {
     var backups = new NodeBackups(
         new BackupHost(config.backup(), shared::current, engine.backup(), engine::now, meters::processed,
-            order -> clients.polls().ask(PeerMessage.Subject.BACKUP, order, shared).join()));
+            (peer, order) -> clients.polls().askOne(peer, PeerMessage.Subject.BACKUP, order, shared,
+                Polls.PATIENCE_MILLIS)));
     var notifications = new Notifications(shared, clients, new Arrivals(shared, clients.blocked()),
         new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()), engine::now);
     return new NodeState(config, shared, engine, memory, clients,

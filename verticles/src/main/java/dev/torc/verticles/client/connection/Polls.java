@@ -22,7 +22,7 @@ import java.util.function.ToIntFunction;
  */
 public final class Polls {
   /** After this time, the nodes that have not answered are left out. */
-  private static final long PATIENCE_MILLIS = 1_000;
+  public static final long PATIENCE_MILLIS = 1_000;
 
   private final Map<Long, Poll> open = new HashMap<>();
   private long lastId;

@@ -1,12 +1,13 @@
 package dev.torc.protocol.command.parse.server;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import java.util.List;
 
-/** The name and the target in KV.BACKUP. */
+/** The arguments of KV.BACKUP. */
 public final class BackupParsing {
   public static final String ALLOWED = "1 to 64 letters, digits, dots, dashes and underscores, beginning with a letter"
       + " or a digit";
@@ -29,6 +30,14 @@ public final class BackupParsing {
       throw new RefusedException(Errors.notAllowed("target", word, "up to " + MAX_TARGET_BYTES + " bytes"));
     }
     return word.text();
+  }
+
+  /** 0 if the command names no time. */
+  public static int holdMillis(List<Bytes> words) {
+    Words.refuseIf(words.size() > 3, Errors.SYNTAX);
+    return words.size() == 2
+        ? 0
+        : (int) Words.between("milliseconds", words.get(2), 1, KvCommand.BackupHold.MAX_MILLIS);
   }
 
   /** The word after the name; empty if there is none. */
