@@ -43,19 +43,6 @@ class LargeElementsTest {
   }
 
   @Test
-  void aRemovalOfLongMembersGoesOnInParts() {
-    model.repeat(40, "ZADD z # #" + LARGE);
-    int parts = 0;
-    do {
-      assertThat(model.ask("ZREMRANGEBYSCORE z 1 +inf")).containsOnlyDigits();
-      parts++;
-    } while (model.rest().isPresent());
-
-    assertThat(parts).isBetween(4, 8);
-    assertThat(model.ask("ZCARD z")).isEqualTo("1");
-  }
-
-  @Test
   void oneCommandRemovesTheExpiredFieldsOfOnlySomeHashesAndCountsAllRightly() {
     model.repeat(60, "HSETEX h# PX 10 FIELDS 1 " + LARGE + " v");
     model.repeat(40, "HSET h# lasting v");

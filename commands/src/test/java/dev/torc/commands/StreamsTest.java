@@ -7,10 +7,8 @@ import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandLimits;
-import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What the comparison with Redis cannot show of streams: clocks, limits and costs. */
@@ -55,26 +53,19 @@ class StreamsTest {
   }
 
   @Test
-  void aTrimmingWritesTwoRecordsAndLeavesWhatIsTooMuchForOneRequest() {
+  void aTrimmingOfAnySizeWritesTwoRecords() {
     model.repeat(500, "XADD x 1-* f v");
     keyspace.beginRequest();
-    assertThat(model.ask("XTRIM x MINID 1-390")).isEqualTo("200");
+    assertThat(model.ask("XTRIM x MINID 1-390")).isEqualTo("390");
     assertThat(keyspace.writtenRecords()).isEqualTo(2);
-    assertThat(model.rest()).contains(new Rest(200, Optional.empty()));
-    assertThat(model.ask("XTRIM x MINID 1-390")).isEqualTo("190");
-    assertThat(model.rest()).isEmpty();
   }
 
   @Test
-  void aGroupWithManyPendingEntriesIsRemovedInPartsAndStaysWholeMeanwhile() {
+  void aGroupLeavesNoElementBehind() {
     model.repeat(30, "XADD x 1-* f v");
     model.execute("XGROUP CREATE x g 0");
-    model.repeat(2, "XREADGROUP GROUP g c STREAMS x >");
-    model.execute("XGROUP DESTROY x g");
-    assertThat(model.rest()).isPresent();
-    assertThat(model.ask("XPENDING x g")).isEqualTo("10 1-20 1-29 c 10");
+    model.repeat(2, "XREADGROUP GROUP g c# STREAMS x >");
     assertThat(model.ask("XGROUP DESTROY x g")).isEqualTo("1");
-    assertThat(model.rest()).isEmpty();
     assertThat(keyspace.count(new KeyName(0, Bytes.of("x")))).isEqualTo(31);
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.copies.DirectoryLabel;
 import dev.torc.cluster.copies.DiskVerdict;
@@ -30,6 +31,7 @@ import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DisksFile;
 import dev.torc.engine.files.LeftFiles;
 import dev.torc.engine.files.NodeIdentity;
+import dev.torc.engine.files.SpoolFile;
 import dev.torc.engine.scan.OldestTombstone;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.slot.Expiries;
@@ -378,6 +380,10 @@ public final class RocksEngine implements AutoCloseable {
 
   public OldestTombstone tombstones() {
     return tombstones;
+  }
+
+  public Spool.Space spoolSpace() {
+    return SpoolFile.in(database.config().directory(), database.reserveBytes());
   }
 
   /** For a copy of the database while it is in use. */

@@ -304,7 +304,7 @@ final class LoopVerticle extends VerticleBase {
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
     coordinator.onLedger(node.engine().ledger());
     coordinator.onProof(node.engine().slots()::needsProof, node.upkeep()::proof);
-    coordinator.executor().allowForLongWork(node.config().longRequestMillis());
+    coordinator.executor().allowForLongWork(node.config().longRequestMillis(), node.config().maxRequestMillis());
     coordinator.onPolicies(node.requirements());
     return coordinator;
   }

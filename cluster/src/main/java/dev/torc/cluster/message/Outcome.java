@@ -111,6 +111,8 @@ public sealed interface Outcome {
     public static final LacksTime FOR_ANY_BYTES = new LacksTime(1L << 40);
     /** The request is long, or waits for a long one. */
     public static final LacksTime FOR_LONG_WORK = new LacksTime(1L << 41);
+    /** The request is long, and writes too much for that time. From format 7 on. */
+    public static final LacksTime FOR_SPILLED_WRITES = new LacksTime(1L << 42);
   }
 
   /**

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /**
  * Repeats a command on the fields of a hash for some of them at a time. Its reply has one number for each field. A part
- * that is too large is halved.
+ * that is too large is halved. Only an executor of format 6 finds such a command too large.
  */
 final class FieldParts {
   private final LargeCommands.Call call;

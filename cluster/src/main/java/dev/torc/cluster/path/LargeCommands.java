@@ -12,32 +12,27 @@ import dev.torc.cluster.path.request.RequestId;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.HashCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
  * Finishes a single command that is too large for one batch. It keeps its place in the line meanwhile.
  *
- * <ul>
- * <li>LTRIM, XTRIM and similar removals go on as further requests. So they are not atomic.
- * <li>HEXPIRE and HPERSIST write the values of their fields again. They go on with fewer fields at a time, and are not
- * atomic either.
- * <li>RENAME, MOVE and COPY stage the elements, and publish them atomically. If the copy cannot follow the changes of
- * its source, the command begins again and claims the source.
- * </ul>
+ * <p>
+ * RENAME, MOVE and COPY stage the elements, and publish them atomically. If the copy cannot follow the changes of its
+ * source, the command begins again and claims the source.
+ *
+ * <p>
+ * An executor of format 6 also leaves large trims and HEXPIRE unfinished: {@link TrimParts}, {@link FieldParts}.
  */
 record LargeCommands(KeyRequests requests) {
   record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.Place place) {}
 
-  private static final int START = 2;
-  private static final int STOP = 3;
   /** Only writes without a majority can spoil a copy that has claimed its source. */
   private static final int MAX_COPIES = 4;
 
@@ -68,8 +63,9 @@ record LargeCommands(KeyRequests requests) {
   /** @param copies how many copies of its source have failed */
   private void runParts(Call call, ProgramResult first, int copies) {
     switch (call.command) {
-      case StreamCommand.Add add when first.rest().isPresent() -> trimAfter(call, add, ProgramReplies.of(first));
-      case Command trim when first.rest().isPresent() -> trim(call, first, 0);
+      case StreamCommand.Add add when first.rest().isPresent() ->
+        TrimParts.afterAdding(call, add, ProgramReplies.of(first));
+      case Command trim when first.rest().isPresent() -> TrimParts.goOn(call, first, 0);
       case HashCommand.Expire expire -> new FieldParts(call, expire.fields()).goOn(first);
       case HashCommand.Persist persist -> new FieldParts(call, persist.fields()).goOn(first);
       case StrongCommand.Rename rename ->
@@ -80,50 +76,9 @@ record LargeCommands(KeyRequests requests) {
     }
   }
 
-  // ---- in parts
-
-  /** @param removed by the parts before the one with this result */
-  private void trim(Call call, ProgramResult result, long removed) {
-    if (result.rest().isEmpty()) {
-      var last = result.reply();
-      call.place.answer(last.at(0) == ':'
-          ? RespValue.integer(removed + Long.parseLong(last.slice(1, last.size()).text().strip()))
-          : ProgramReplies.of(result));
-      return;
-    }
-    var rest = result.rest().get();
-    var words = new ArrayList<>(call.words);
-    rest.indexes().ifPresent(range -> {
-      words.set(START, Bytes.of(Long.toString(range.start())));
-      words.set(STOP, Bytes.of(Long.toString(range.stop())));
-    });
-    long sum = removed + rest.removed();
-    send(call, new Program.Words(words), next -> trim(call, next, sum), error -> call.place
-        .fail(new Outcome.Uncertain("the command was interrupted after it had removed " + sum + " elements")));
-  }
-
-  /** The entry is added, so its id is the reply, also if the trimming is interrupted. The next XADD continues it. */
-  private static void trimAfter(Call call, StreamCommand.Add add, RespValue id) {
-    var trimming = add.trimming();
-    boolean isByLength = trimming.minId().equals(StreamId.ZERO);
-    var words = new ArrayList<>(List.of(Bytes.of("XTRIM"), add.key(), Bytes.of(isByLength ? "MAXLEN" : "MINID"),
-        Bytes.of(isByLength ? Long.toString(trimming.maxLength()) : trimming.minId().toString())));
-    trimming.references().ifPresent(option -> words.add(Bytes.of(option.name())));
-    send(call, new Program.Words(words), next -> {
-      if (next.rest().isPresent()) {
-        trimAfter(call, add, id);
-      } else {
-        call.place.answer(id);
-      }
-    }, error -> call.place.answer(id));
-  }
-
-  static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
-      Consumer<Outcome> onError) {
+  static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult, Consumer<Outcome> onError) {
     call.place.send(call.work.with(program), onResult, onError);
   }
-
-  // ---- by a publication
 
   private void copy(Call call, boolean moves, boolean onlyIfAbsent, RespValue done, String event, int copies) {
     var from = call.work.keys().getFirst();

@@ -293,7 +293,18 @@ public final class BatchCodec {
   }
 
   public static void write(KeyPart part, ByteWriter out) {
-    RecordCodec.write(part.writes(), out.put(part.key()).i64(part.fingerprint()).u16(part.anchor()));
+    RecordCodec.write(part.writes(), writeKey(part, out));
+  }
+
+  /** The beginning of a part whose elements are encoded apart, by {@link RecordCodec#writeElements}. */
+  public static Bytes beforeElements(KeyPart part) {
+    var out = new ByteWriter(256);
+    RecordCodec.writeBeforeElements(part.writes(), writeKey(part, out));
+    return out.finish();
+  }
+
+  private static ByteWriter writeKey(KeyPart part, ByteWriter out) {
+    return out.put(part.key()).i64(part.fingerprint()).u16(part.anchor());
   }
 
   private static KeyPart readPart(ByteReader in) {

@@ -145,6 +145,12 @@ public final class CachingKeyspace implements Keyspace {
     return isTrimmed;
   }
 
+  /** What is known stays true for later reads, because these do not show the write. */
+  @Override
+  public void spill(KeyName key, Bytes name, Optional<KeyElement> element) {
+    inner.spill(key, name, element);
+  }
+
   // ---- writes after which nothing is known
 
   @Override
@@ -218,6 +224,16 @@ public final class CachingKeyspace implements Keyspace {
   @Override
   public OptionalInt purgeable(KeyName key) {
     return inner.purgeable(key);
+  }
+
+  @Override
+  public boolean maySpill() {
+    return inner.maySpill();
+  }
+
+  @Override
+  public boolean hasSpilled() {
+    return inner.hasSpilled();
   }
 
   @Override

@@ -178,6 +178,26 @@ public interface Keyspace {
 
   void removeElement(KeyName key, Bytes name);
 
+  default boolean maySpill() {
+    return false;
+  }
+
+  /**
+   * Replaces or removes an element that exists, and keeps that write outside the memory. Only {@link #count} shows it.
+   * So the request ends with its present program.
+   *
+   * @param element empty to remove it
+   * @throws SpillFailed if the disk does not take it
+   */
+  default void spill(KeyName key, Bytes name, Optional<KeyElement> element) {
+    throw new UnsupportedOperationException("this keyspace does not spill");
+  }
+
+  /** Whether the current request has called {@link #spill}. */
+  default boolean hasSpilled() {
+    return false;
+  }
+
   /**
    * How many stored elements of a list, a set or a sorted set the requests have removed one by one. Empty if the
    * keyspace cannot {@link #purge} the key.

@@ -2,7 +2,6 @@ package dev.torc.commands.program;
 
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
-import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;

@@ -14,7 +14,7 @@ public record ProgramLimits(int maxKeyBytes, CommandLimits command, long scriptB
     long commandsMillis) {
   /** The keys and elements that any program may write. A script may have more, as far as the memory allows. */
   public static final int MOST_RECORDS = 100_000;
-  /** The elements that a single command copies or trims in one batch. Its keys are locked for so long. */
+  /** The elements that a single command copies in one batch. It spills its writes if it changes more. */
   public static final int MOST_ELEMENTS_ALONE = 10_000;
   /** What any program may write, unless a single value may be larger. */
   public static final long MOST_WRITTEN_BYTES = 32 << 20;

@@ -3,11 +3,11 @@ package dev.torc.commands.program;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
-import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
@@ -92,7 +92,6 @@ final class ProgramRun {
   private boolean isTooLarge;
   /** Whether a command of the present step was refused at a limit. A script may catch that error. */
   private boolean hasReachedLimit;
-  private Optional<Rest> rest = Optional.empty();
 
   ProgramRun(Setting setting, Program program, long timeMicros, long seed, long startNanos) {
     this.setting = setting;
@@ -125,6 +124,8 @@ final class ProgramRun {
     } catch (Stopped stopped) {
       onLimit(stopped.getMessage());
       fail(savepoint, stopped.getMessage());
+    } catch (SpillFailed failed) {
+      fail(savepoint, "ERR disk: " + failed.getMessage() + NOTHING_WRITTEN);
     } catch (RuntimeException | StackOverflowError fault) {
       if (keyspace.hasGuessed()) {
         throw new Unavailable();
@@ -132,7 +133,8 @@ final class ProgramRun {
       setting.host.onFault(fault);
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }
-    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints,
+    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, Optional.empty(), events, messages, denials,
+        fingerprints,
         entries, setting.trace.map(ScriptTrace::take).orElse(List.of()));
   }
 
@@ -195,7 +197,6 @@ final class ProgramRun {
     if (writtenBytes > maxBytes) {
       throw new Stopped("ERR the command writes more than " + maxBytes + " bytes (setting: memory)" + NOTHING_WRITTEN);
     }
-    rest = executed.rest();
     fingerprints = executed.lastIds();
     keep(executed.events(), BlockingCommand.waits(command));
     answer(executed.reply());

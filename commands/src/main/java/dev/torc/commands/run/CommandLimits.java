@@ -3,12 +3,12 @@ package dev.torc.commands.run;
 /**
  * @param maxValueBytes the greatest size to which a command may extend a string
  * @param maxReadBytes the memory for all that one command reads or makes
- * @param maxElements how many elements a command may copy or trim
+ * @param maxElements how many elements a command may copy, and how many writes a {@link BulkWrite} holds
  * @param minPurged a request removes fewer elements of a key one by one, however few stay
  */
 public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements, int minPurged) {
   private static final int MIN_PURGED = 1_000;
-  private static final long PART_BYTES = 16 << 20;
+  private static final long MAX_HELD_BYTES = 16 << 20;
 
   public CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements) {
     this(maxValueBytes, maxReadBytes, maxElements, MIN_PURGED);
@@ -18,9 +18,14 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
     this(maxValueBytes, maxReadBytes, Integer.MAX_VALUE);
   }
 
-  /** The bytes of names after which a removal leaves a {@link Rest}. It does so only if its elements are limited. */
-  public long maxPartBytes() {
-    return maxElements == Integer.MAX_VALUE ? Long.MAX_VALUE : Math.min(PART_BYTES, maxReadBytes / 4 * 3);
+  /** Only a single command has limited elements. A later step of a transaction could not read what was spilled. */
+  boolean spills() {
+    return maxElements != Integer.MAX_VALUE;
+  }
+
+  /** The bytes of the writes that a {@link BulkWrite} holds. */
+  public long maxHeldBytes() {
+    return spills() ? Math.min(MAX_HELD_BYTES, maxReadBytes / 4 * 3) : Long.MAX_VALUE;
   }
 
   /** The same with at most so many elements. */

@@ -33,7 +33,6 @@ public final class CommandRun {
   private long readBytes;
   private long expiredBytes;
   private boolean hasTooManyElements;
-  private Optional<Rest> rest = Optional.empty();
   private List<Long> lastIds = List.of();
   private boolean hasWaited;
 
@@ -277,15 +276,6 @@ public final class CommandRun {
       hasTooManyElements = true;
       throw new CommandError("ERR the command writes more than " + limits.maxElements() + " elements");
     }
-  }
-
-  /** The command has done only a part. */
-  public void leave(Rest left) {
-    rest = Optional.of(left);
-  }
-
-  public Optional<Rest> rest() {
-    return rest;
   }
 
   /** XREAD has found nothing after these ids, and is going to wait. */

@@ -174,6 +174,10 @@ public final class OpenCollection {
     return elements.size();
   }
 
+  public BulkWrite inBulk() {
+    return new BulkWrite(run, key);
+  }
+
   /** Adds new elements. Items and fields get their places in this key, in the given order. */
   public void addAll(List<KeyElement> elements) {
     for (var element : elements) {

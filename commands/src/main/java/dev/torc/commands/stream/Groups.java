@@ -2,7 +2,6 @@ package dev.torc.commands.stream;
 
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
-import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
@@ -13,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /** The commands on consumer groups. A further attempt of a waiting read writes only if it delivers entries. */
 record Groups(CommandRun run) {
@@ -78,24 +76,19 @@ record Groups(CommandRun run) {
     return RespValue.OK;
   }
 
-  /** The group goes last, so it stays whole while a rest is left. */
   private RespValue destroy(StreamCommand.DestroyGroup destroy) {
     var stream = existing(destroy);
     var group = stream.group(destroy.group());
     if (group.isEmpty()) {
       return RespValue.ZERO;
     }
-    int most = run.limits().maxElements();
-    int released = release(group.get(), group.get().pending(StreamId.ZERO, StreamId.LAST, false));
-    var consumers = stream.list(Layout.consumers(destroy.group()), false).limit((long) most - released)
-        .map(consumer -> run.counted(consumer.name())).toList();
-    consumers.forEach(stream::remove);
-    if (released + consumers.size() == most) {
-      run.leave(new Rest(0, Optional.empty()));
-    } else {
-      stream.remove(Layout.group(destroy.group()));
-      stream.emit("xgroup-destroy");
+    var writes = stream.inBulk();
+    for (var span : Layout.contentsOf(destroy.group())) {
+      stream.list(span, false).forEach(element -> writes.remove(element.name()));
     }
+    writes.finish();
+    stream.remove(Layout.group(destroy.group()));
+    stream.emit("xgroup-destroy");
     return RespValue.ONE;
   }
 
@@ -115,22 +108,18 @@ record Groups(CommandRun run) {
     if (group.consumer(delete.consumer()).isEmpty()) {
       return RespValue.ZERO;
     }
-    int released = release(group, group.pendingOf(delete.consumer(), StreamId.ZERO, StreamId.LAST));
-    if (released == run.limits().maxElements()) {
-      run.leave(new Rest(released, Optional.empty()));
-    } else {
-      stream.remove(Layout.consumer(delete.group(), delete.consumer()));
-      stream.emit("xgroup-delconsumer");
+    var writes = stream.inBulk();
+    int released = 0;
+    for (var each = group.pendingOf(delete.consumer(), StreamId.ZERO, StreamId.LAST).iterator(); each.hasNext();) {
+      writes.remove(Layout.pending(delete.group(), each.next().id()));
+      released++;
     }
+    stream.list(Layout.owned(delete.group(), delete.consumer(), StreamId.ZERO, StreamId.LAST), false)
+        .forEach(indexed -> writes.remove(indexed.name()));
+    writes.finish();
+    stream.remove(Layout.consumer(delete.group(), delete.consumer()));
+    stream.emit("xgroup-delconsumer");
     return RespValue.integer(released);
-  }
-
-  /** Releases as many as one request takes, and returns their number. */
-  private int release(OpenGroup group, Stream<Layout.Pending> pending) {
-    var some = pending.limit(run.limits().maxElements()).map(group::counted).toList();
-    some.forEach(group::release);
-    group.save();
-    return some.size();
   }
 
   // ---- XREADGROUP

@@ -10,6 +10,8 @@ import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The elements of a stream, sorted by their names. They are a part of format 3.
@@ -203,9 +205,18 @@ final class Layout {
     return new Span(position(pending(group, first)), position(pending(group, last)).next());
   }
 
-  /** It ends at the least name that does not begin as those of the group's consumers. */
   static Span consumers(Bytes group) {
-    var prefix = consumer(group, Bytes.EMPTY);
+    return withPrefix(consumer(group, Bytes.EMPTY));
+  }
+
+  /** The consumers of a group, its pending entries, and their index. */
+  static List<Span> contentsOf(Bytes group) {
+    return Stream.of(CONSUMER, PENDING, OWNED).map(kind -> withPrefix(joined(kind, BigEndian.of(group.size()), group)))
+        .toList();
+  }
+
+  /** It ends at the least name that does not begin so. */
+  private static Span withPrefix(Bytes prefix) {
     int size = prefix.size();
     while (prefix.at(size - 1) == -1) {
       size--;

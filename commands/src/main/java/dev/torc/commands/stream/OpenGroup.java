@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -153,7 +154,7 @@ final class OpenGroup {
   /** @param old the same entry as it is pending now */
   void assign(Optional<Layout.Pending> old, Layout.Pending next) {
     if (old.isEmpty() || !old.get().consumer().equals(next.consumer())) {
-      old.ifPresent(this::disown);
+      old.ifPresent(it -> disown(it, stream::remove));
       count(next.consumer(), 1);
       stream.put(next.indexElement(state.name()));
     }
@@ -161,12 +162,17 @@ final class OpenGroup {
   }
 
   void release(Layout.Pending pending) {
-    disown(pending);
-    stream.remove(Layout.pending(state.name(), pending.id()));
+    release(pending, stream::remove);
   }
 
-  private void disown(Layout.Pending pending) {
+  /** @param remove gets the names of its elements */
+  void release(Layout.Pending pending, Consumer<Bytes> remove) {
+    disown(pending, remove);
+    remove.accept(Layout.pending(state.name(), pending.id()));
+  }
+
+  private void disown(Layout.Pending pending, Consumer<Bytes> remove) {
     count(pending.consumer(), -1);
-    stream.find(pending.indexElement(state.name()).name()).ifPresent(indexed -> stream.remove(indexed.name()));
+    stream.find(pending.indexElement(state.name()).name()).ifPresent(indexed -> remove.accept(indexed.name()));
   }
 }

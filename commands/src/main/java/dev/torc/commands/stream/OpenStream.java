@@ -4,9 +4,9 @@ import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.commands.run.BulkWrite;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
-import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
@@ -19,12 +19,6 @@ import java.util.stream.Stream;
 
 /** One stream during a command: its header and its entries. A key that does not exist is an empty stream. */
 final class OpenStream {
-  /**
-   * One write trims so many times the elements that a command may remove one by one. Each replica passes them in its
-   * index, and serves no request on the key meanwhile.
-   */
-  private static final long TRIMMED_FOR_ELEMENT = 10;
-
   static final int FEW = 32;
 
   private final CommandRun run;
@@ -84,6 +78,10 @@ final class OpenStream {
   /** The element must exist. */
   void remove(Bytes name) {
     run.keyspace().removeElement(key, name);
+  }
+
+  BulkWrite inBulk() {
+    return elements.inBulk();
   }
 
   /** The caller counts the elements that it keeps. */
@@ -166,11 +164,9 @@ final class OpenStream {
 
   // ---- trimming
 
-  /** Returns the number of removed entries. If an exact trimming has more than one request takes, it leaves a rest. */
+  /** Returns the number of removed entries. */
   int trim(Trimming trimming) {
-    long most = Math.min(Integer.MAX_VALUE, TRIMMED_FOR_ELEMENT * run.limits().maxElements());
-    long excess = excess(trimming, Math.min(trimming.limit(), most + 1));
-    int count = (int) Math.min(excess, most);
+    int count = (int) excess(trimming, Math.min(trimming.limit(), Integer.MAX_VALUE));
     if (trimming.isApproximate() && count < header().length()) {
       count -= Math.floorMod(count - firstStep(), Trimming.STEP);
     }
@@ -180,11 +176,9 @@ final class OpenStream {
     boolean isOneWrite = firstId().isAfter(header.reusedId())
         && run.keyspace().trim(key, Layout.entry(firstId), Layout.entry(idAt(count - 1L)), count);
     if (!isOneWrite) {
-      count = Math.min(count, run.limits().maxElements());
-      list(Layout.ENTRIES, false).limit(count).map(entry -> run.counted(entry.name())).toList().forEach(this::remove);
-    }
-    if (count < excess && !trimming.isApproximate()) {
-      run.leave(new Rest(count, Optional.empty()));
+      var writes = inBulk();
+      list(Layout.ENTRIES, false).limit(count).forEach(entry -> writes.remove(entry.name()));
+      writes.finish();
     }
     return onTrimmed(count);
   }

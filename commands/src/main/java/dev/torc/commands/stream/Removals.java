@@ -1,7 +1,6 @@
 package dev.torc.commands.stream;
 
 import dev.torc.commands.run.CommandRun;
-import dev.torc.commands.run.Rest;
 import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
@@ -9,7 +8,6 @@ import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Removes entries with regard to the groups of their stream, as {@link References} describes it. */
 final class Removals {
@@ -58,19 +56,19 @@ final class Removals {
     }
     boolean isByLength = trimming.minId().equals(StreamId.ZERO);
     long wanted = Math.clamp(stream.header().length() - (isByLength ? trimming.maxLength() : 0), 0, trimming.limit());
-    int most = Math.max(1, run.limits().maxElements() / (1 + groups.size()));
     var ids = stream.list(Layout.ENTRIES, false).map(Layout::idOf)
         .takeWhile(id -> (isByLength || trimming.minId().isAfter(id)) && !isUndelivered(id))
-        .filter(id -> !isUnacknowledged(id)).limit(Math.min(wanted, most)).toList();
-    for (var id : ids) {
-      groups.forEach(group -> release(group, id));
-      stream.remove(Layout.entry(id));
+        .filter(id -> !isUnacknowledged(id)).limit(wanted).iterator();
+    var writes = stream.inBulk().uncounted();
+    int removed = 0;
+    for (; ids.hasNext(); removed++) {
+      var id = ids.next();
+      groups.forEach(group -> group.pending(id).ifPresent(pending -> group.release(pending, writes::remove)));
+      writes.remove(Layout.entry(id));
     }
+    writes.finish();
     groups.forEach(OpenGroup::save);
-    if (ids.size() == most && !trimming.isApproximate()) {
-      run.leave(new Rest(most, Optional.empty()));
-    }
-    return ids.isEmpty() ? 0 : stream.onTrimmed(ids.size());
+    return removed == 0 ? 0 : stream.onTrimmed(removed);
   }
 
   private boolean isUndelivered(StreamId id) {

@@ -2,6 +2,7 @@ package dev.torc.commands.type;
 
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.Root;
+import dev.torc.commands.run.BulkWrite;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
 import dev.torc.protocol.Bytes;
@@ -19,7 +20,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** Commands on hashes. */
@@ -49,10 +49,7 @@ public record Hashes(CommandRun run) {
       case HashCommand.IncrBy add -> add(hash, add);
       case HashCommand.IncrByFloat add -> addDecimal(hash, add);
       case HashCommand.Expire expire -> expire(hash, expire);
-      case HashCommand.Persist persist -> {
-        countRewritten(hash, persist.fields(), field -> field.expiresAtMillis() != Root.NEVER);
-        yield numbers(persist(hash, persist.fields()));
-      }
+      case HashCommand.Persist persist -> numbers(persist(hash, persist.fields(), hash.inBulk()));
       case HashCommand.GetEx get -> readAndExpire(hash, get);
       case HashCommand.GetDel get -> readAndDelete(hash, get);
       case HashCommand.SetEx set -> setExpiring(hash, set);
@@ -138,51 +135,54 @@ public record Hashes(CommandRun run) {
 
   private RespValue expire(OpenCollection hash, HashCommand.Expire expire) {
     long millis = run.expiresAtMillis(expire.expiry(), Root.NEVER);
-    countRewritten(hash, expire.fields(),
-        field -> !run.hasPassed(millis) && expire.rule().allows(field.expiresAtMillis(), millis));
-    return numbers(expire(hash, expire.fields(), millis, expire.rule()));
+    var writes = run.hasPassed(millis) ? hash.inBulk().uncounted() : hash.inBulk();
+    return numbers(expire(hash, expire.fields(), millis, expire.rule(), writes));
   }
 
-  /** A field that gets another expiry is written with its value. */
-  private void countRewritten(OpenCollection hash, List<Bytes> names, Predicate<KeyElement> changes) {
-    names.forEach(name -> hash.find(name).filter(changes).ifPresent(run::counted));
-  }
-
-  private List<Long> expire(OpenCollection hash, List<Bytes> names, long millis, ExpireRule rule) {
+  /** A field that gets another expiry is written with its value. A field may be named twice. */
+  private List<Long> expire(OpenCollection hash, List<Bytes> names, long millis, ExpireRule rule, BulkWrite writes) {
     var results = new ArrayList<Long>();
+    var written = new TreeSet<Bytes>();
     for (var name : names) {
-      var field = hash.find(name);
+      boolean isWritten = written.contains(name);
+      var field = hash.find(name).filter(it -> !isWritten || !run.hasPassed(millis));
       if (field.isEmpty()) {
         results.add(HashCommand.Expire.NO_FIELD);
-      } else if (!rule.allows(field.get().expiresAtMillis(), millis)) {
+      } else if (!rule.allows(isWritten ? millis : field.get().expiresAtMillis(), millis)) {
         results.add(HashCommand.Expire.NOT_ALLOWED);
       } else if (run.hasPassed(millis)) {
-        hash.remove(name);
+        written.add(name);
+        writes.remove(name);
         results.add(HashCommand.Expire.DELETED);
       } else {
-        hash.put(field.get().expiringAt(millis));
+        if (written.add(name)) {
+          writes.replace(field.get().expiringAt(millis));
+        }
         results.add(HashCommand.Expire.SET);
       }
     }
+    writes.finish();
     if (results.contains(HashCommand.Expire.DELETED) || results.contains(HashCommand.Expire.SET)) {
       hash.onChanged(run.hasPassed(millis) ? "hdel" : "hexpire");
     }
     return results;
   }
 
-  private static List<Long> persist(OpenCollection hash, List<Bytes> names) {
+  private static List<Long> persist(OpenCollection hash, List<Bytes> names, BulkWrite writes) {
     var results = new ArrayList<Long>();
+    var written = new TreeSet<Bytes>();
     for (var name : names) {
       var field = hash.find(name);
       if (field.isEmpty()) {
         results.add(HashCommand.Persist.NO_FIELD);
-      } else if (field.get().expiresAtMillis() == Root.NEVER) {
+      } else if (field.get().expiresAtMillis() == Root.NEVER || !written.add(name)) {
         results.add(HashCommand.Persist.NO_EXPIRY);
       } else {
-        hash.put(field.get().expiringAt(Root.NEVER));
+        writes.replace(field.get().expiringAt(Root.NEVER));
         results.add(HashCommand.Persist.REMOVED);
       }
     }
+    writes.finish();
     if (results.contains(HashCommand.Persist.REMOVED)) {
       hash.emit("hpersist");
     }
@@ -193,9 +193,9 @@ public record Hashes(CommandRun run) {
     long millis = run.expiresAtMillis(get.expiry().orElse(Expiry.NONE), Root.NEVER);
     var values = run.hasPassed(millis) ? valuesBeforeDeletion(hash, get.fields()) : values(hash, get.fields());
     if (millis != Root.NEVER) {
-      expire(hash, get.fields(), millis, ExpireRule.ANY);
+      expire(hash, get.fields(), millis, ExpireRule.ANY, hash.inBulk().inMemory());
     } else if (get.expiry().isPresent()) {
-      persist(hash, get.fields());
+      persist(hash, get.fields(), hash.inBulk().inMemory());
     }
     return get.reply(values);
   }
@@ -210,7 +210,7 @@ public record Hashes(CommandRun run) {
     hash.emit("hset");
     long millis = run.expiresAtMillis(set.expiry(), Root.NEVER);
     if (millis != Root.NEVER) {
-      expire(hash, names, millis, ExpireRule.ANY);
+      expire(hash, names, millis, ExpireRule.ANY, hash.inBulk().inMemory());
     }
     return RespValue.ONE;
   }

@@ -4,13 +4,10 @@ import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
-import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.collection.MemberRange;
 import dev.torc.protocol.collection.Selection;
 import dev.torc.protocol.collection.StoredScore;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -48,34 +45,38 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     return members.limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count());
   }
 
-  /** Returns how many members it has removed. If one batch does not take all, the others are left as a {@link Rest}. */
+  /** Returns how many members it has removed. */
   int remove(MemberRange range, String event) {
-    int most = run.limits().maxElements();
-    var part = new ArrayList<KeyElement>();
+    var writes = set.inBulk();
+    int removed = 0;
     long bytes = 0;
-    for (var each = members(range, most).iterator(); each.hasNext() && bytes <= run.limits().maxPartBytes();) {
-      var member = each.next();
-      bytes += member.name().size();
-      if (bytes <= run.limits().maxPartBytes() || part.isEmpty()) {
-        part.add(run.counted(member));
-      }
+    boolean mayPurge = true;
+    for (var each = members(range).iterator(); each.hasNext();) {
+      var name = each.next().name();
+      removed++;
+      bytes += name.size();
       // A short range is not counted first.
-      int purged = part.size() == run.limits().minPurged() || bytes > run.limits().maxPartBytes() ? purge(range) : 0;
-      if (purged > 0) {
-        set.onChanged(event);
-        return purged;
+      if (mayPurge && (removed == run.limits().minPurged() || bytes > run.limits().maxHeldBytes())) {
+        mayPurge = false;
+        int purged = purge(range);
+        if (purged > 0) {
+          set.onChanged(event);
+          return purged;
+        }
       }
+      writes.remove(name);
     }
-    leaveRest(range, part.size(), part.size() == most || bytes > run.limits().maxPartBytes());
-    return set.removeFound(part, event);
+    writes.finish();
+    if (removed > 0) {
+      set.onChanged(event);
+    }
+    return removed;
   }
 
-  private Stream<KeyElement> members(MemberRange range, int most) {
-    if (range instanceof MemberRange.ByIndex(var ranks)) {
-      int from = ranks.from(set.count());
-      return set.fromNearerEnd(from, from + Math.min(most, ranks.to(set.count()) - from));
-    }
-    return within(new Selection(range, false, 0, most));
+  private Stream<KeyElement> members(MemberRange range) {
+    return range instanceof MemberRange.ByIndex(var ranks)
+        ? set.fromNearerEnd(ranks.from(set.count()), ranks.to(set.count()))
+        : within(new Selection(range, false, 0, -1));
   }
 
   /** Returns how many members it has removed: all of the range, or none. */
@@ -98,17 +99,6 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
 
   private int purge(int removed, Supplier<Stream<KeyElement>> before, Supplier<Stream<KeyElement>> behind) {
     return set.purge(removed, () -> Stream.concat(before.get(), behind.get())) ? removed : 0;
-  }
-
-  private void leaveRest(MemberRange range, int taken, boolean isFull) {
-    if (!(range instanceof MemberRange.ByIndex(var ranks))) {
-      if (isFull) {
-        run.leave(new Rest(taken, Optional.empty()));
-      }
-    } else if (taken < ranks.to(set.count()) - ranks.from(set.count())) {
-      run.leave(new Rest(taken, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? taken : 0),
-          ranks.stop() - (ranks.stop() < 0 ? 0 : taken)))));
-    }
   }
 
   int count(MemberRange range) {

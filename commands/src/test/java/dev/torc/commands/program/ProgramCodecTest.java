@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
-import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.collection.IndexRange;

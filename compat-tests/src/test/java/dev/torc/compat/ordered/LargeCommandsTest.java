@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 class LargeCommandsTest {
   private static final int SIZE = 12_000;
   private static final int PART = 1_000;
+  private static final long EXPIRY = 4_102_444_800L;
 
   private final Client client = Client.at(SharedCluster.get().port(1));
   private final String key = Client.freshKey();
@@ -56,6 +58,25 @@ class LargeCommandsTest {
     assertThat(client.number("ZREMRANGEBYRANK", other, 1, -2)).isEqualTo(SIZE - 2);
     assertThat(client.call("ZRANGE", other, 0, -1)).isEqualTo(List.of("m0", "m11999"));
     assertThat(client.number("ZREMRANGEBYSCORE", key, 1, "+inf")).isEqualTo(SIZE - 1);
+  }
+
+  @Test
+  void aReaderSeesAllExpiriesOfOneCommandOrNone() {
+    var fields = IntStream.range(0, SIZE).mapToObj(i -> "f" + i).toList();
+    client.call(Stream.concat(Stream.of("HSET", other), fields.stream().flatMap(it -> Stream.of(it, it))).toArray());
+    var words = Stream.concat(Stream.of("HEXPIREAT", other, EXPIRY, "FIELDS", SIZE), fields.stream()).toArray();
+
+    var expired = CompletableFuture.supplyAsync(() -> client.call(words));
+    try (var reader = Client.at(SharedCluster.get().port(2))) {
+      while (!expired.isDone()) {
+        assertThat(reader.call("HEXPIRETIME", other, "FIELDS", 3, "f0", "f6000", "f11999"))
+            .isIn(Collections.nCopies(3, -1L), Collections.nCopies(3, EXPIRY));
+      }
+    }
+
+    assertThat(expired.join()).isEqualTo(Collections.nCopies(SIZE, 1L));
+    assertThat(client.call("HMGET", other, "f0", "f11999")).isEqualTo(List.of("f0", "f11999"));
+    assertThat(client.call("HEXPIRETIME", other, "FIELDS", 1, "f6000")).isEqualTo(List.of(EXPIRY));
   }
 
   @Test

@@ -237,6 +237,11 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     return now().steadyMillis() < keepsUntilMillis;
   }
 
+  /** With less free space, deletions are refused too. */
+  public long reserveBytes() {
+    return refusal.reserveBytes();
+  }
+
   /** Why deletions are refused too; null if they are accepted. */
   public String refusalOfAll() {
     return refusal.lineForAll();

@@ -29,6 +29,10 @@ final class WriteRefusal {
     this.lowSpaceBytes = lowSpaceBytes;
   }
 
+  long reserveBytes() {
+    return lowSpaceBytes / RESERVE_PARTS;
+  }
+
   DiskState state() {
     return state;
   }
@@ -76,7 +80,7 @@ final class WriteRefusal {
       boolean isNew = state == DiskState.OK;
       String now = "the disk is nearly full: " + (usableBytes >> 20) + " MB left, " + (neededBytes >> 20)
           + " MB needed";
-      begin(DiskState.LOW_SPACE, now, usableBytes < lowSpaceBytes / RESERVE_PARTS ? now : null);
+      begin(DiskState.LOW_SPACE, now, usableBytes < reserveBytes() ? now : null);
       if (isNew) {
         LOG.warn("{}; only deletions are accepted, reads continue", now);
       }

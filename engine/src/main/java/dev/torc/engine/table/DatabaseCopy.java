@@ -1,13 +1,17 @@
 package dev.torc.engine.table;
 
+import dev.torc.engine.files.DatabaseFiles;
 import dev.torc.engine.files.SyncedFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.TreeMap;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -26,11 +30,11 @@ final class DatabaseCopy {
     db.disableFileDeletions();
     try {
       var live = db.getLiveFiles(false);
-      var logs = db.getSortedWalFiles();
+      var logs = sizesOfLogs(source);
       onFixed.run();
       Files.createDirectories(target);
       for (var file : live.files) {
-        var name = nameOf(file);
+        var name = Path.of(file).getFileName().toString();
         if (name.startsWith("MANIFEST")) {
           copy(source.resolve(name), live.manifestFileSize, target.resolve(name));
           SyncedFile.write(target.resolve(CURRENT), (name + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -40,9 +44,12 @@ final class DatabaseCopy {
           Files.createLink(target.resolve(name), source.resolve(name));
         }
       }
-      for (var log : logs) {
-        var name = nameOf(log.pathName());
-        copy(source.resolve(name), log.sizeFileBytes(), target.resolve(name));
+      for (var log : logs.entrySet()) {
+        try {
+          copy(log.getKey(), log.getValue(), target.resolve(log.getKey().getFileName()));
+        } catch (NoSuchFileException obsolete) {
+          // Its deletion had begun before deletions were disabled.
+        }
       }
       SyncedFile.sync(target);
     } finally {
@@ -50,8 +57,17 @@ final class DatabaseCopy {
     }
   }
 
-  private static String nameOf(String file) {
-    return Path.of(file).getFileName().toString();
+  /** RocksDB's own list lacks an empty log, without which the copy does not open. */
+  private static Map<Path, Long> sizesOfLogs(Path database) throws IOException {
+    var sizes = new TreeMap<Path, Long>();
+    for (var log : new DatabaseFiles(database).logs()) {
+      try {
+        sizes.put(log, Files.size(log));
+      } catch (NoSuchFileException obsolete) {
+        // Its deletion had begun before deletions were disabled.
+      }
+    }
+    return sizes;
   }
 
   private static void copy(Path from, long bytes, Path to) throws IOException {

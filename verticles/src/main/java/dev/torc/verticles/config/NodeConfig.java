@@ -167,9 +167,14 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     throw new ConfigException("torc.data", Allowed.quoted(text), "the path of a directory");
   }
 
-  /** For the waits, the run and the commit of a long request. Its dots must still be younger than the grace period. */
+  /** For the waits, the run and the commit of a long request. */
   public long longRequestMillis() {
-    return Math.min(3 * request.scriptMillis(), reaping.graceMillis() / 2);
+    return Math.min(3 * request.scriptMillis(), maxRequestMillis());
+  }
+
+  /** The dots of a request must still be younger than the grace period at its commit. */
+  public long maxRequestMillis() {
+    return reaping.graceMillis() / 2;
   }
 
   /** Whether the node begins from a backup if it and all other founders are empty. */

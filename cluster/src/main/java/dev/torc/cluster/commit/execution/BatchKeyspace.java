@@ -103,6 +103,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   BitSet killed;
   long readyMillis;
   private boolean callsScripts;
+  private boolean hasSpilled;
   private final Deque<KeyName> latest = new ArrayDeque<>(0);
   /** Those that are not in {@link #touched}. */
   private long furtherKeys;
@@ -143,6 +144,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     elements = 0;
     lastName = null;
     callsScripts = false;
+    hasSpilled = false;
     onProgram();
     savepoint();
   }
@@ -397,6 +399,28 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     state.write(id, () -> copied(state, id), Optional.empty());
   }
 
+  /** A request that spills on the executor's own thread runs again aside. */
+  @Override
+  public boolean maySpill() {
+    return !isAside() || reads.lane().pieces().isPresent();
+  }
+
+  @Override
+  public void spill(KeyName key, Bytes name, Optional<KeyElement> element) {
+    if (!hasSpilled) {
+      hasSpilled = true;
+      checkpoint(true);
+    }
+    var state = state(key);
+    var id = Element.id(state.type(), name);
+    state.spill(id, () -> copied(state, id), element, reads.spool());
+  }
+
+  @Override
+  public boolean hasSpilled() {
+    return hasSpilled;
+  }
+
   /** A replica may have the record of a key before its elements, such as those that a purge has spared. */
   @Override
   public boolean mayLackElements(KeyName key) {
@@ -616,7 +640,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   /** Whether one step with all its keys would hold up a replica. */
   boolean isLarge() {
-    return furtherKeys > 0 || elements > SHORT_ELEMENTS || bytes > SHORT_BYTES || keyBytes > SHORT_BYTES;
+    return hasSpilled || furtherKeys > 0 || elements > SHORT_ELEMENTS || bytes > SHORT_BYTES || keyBytes > SHORT_BYTES;
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.torc.cluster.commit.execution;
 
+import dev.torc.cluster.batch.Spool;
 import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.protocol.Bytes;
 import java.util.function.ObjLongConsumer;
 
@@ -12,6 +14,15 @@ public interface Interpreter {
    * @param mostBytes limits the memory of the run, below the limits of the node
    */
   Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes);
+
+  /**
+   * New space for the writes that a run spills.
+   *
+   * @throws SpillFailed if the node has none
+   */
+  default Spool.Space spoolSpace() {
+    throw new SpillFailed("the node has no space for the writes of a large command");
+  }
 
   /**
    * Blocks until the node has room for a further long script.

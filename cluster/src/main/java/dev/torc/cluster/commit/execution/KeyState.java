@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
@@ -81,6 +82,8 @@ final class KeyState {
     /** How many elements of the copy are removed. */
     int removed;
 
+    /** Null unless elements are spilled. Only the summary shows them. */
+    private SpilledElements spilled;
     private final boolean isOrdered;
     /** A rollback drops a layer that began after its savepoint. So no write to it needs an {@link Undo} until then. */
     private final int epoch;
@@ -406,9 +409,7 @@ final class KeyState {
   }
 
   private void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> given, long actor) {
-    var now = given.isEmpty() || given.get().payload() instanceof Bytes
-        ? given
-        : given.map(it -> new KeyElement(it.name(), it.order(), it.value(), it.expiresAtMillis()));
+    var now = withValue(given);
     var layer = head.layer;
     var earlier = layer.changes.get(id);
     var base = earlier != null
@@ -425,6 +426,34 @@ final class KeyState {
     var summary = head.summary.changing(id, earlier != null ? earlier.record : base, record, head.deleted);
     long bytes = head.bytes + change.bytes(id) - (earlier == null ? 0 : earlier.bytes(id));
     change(new Head(head.record, head.deleted, summary, dot.hlc(), true, head.first, layer, bytes));
+  }
+
+  private static Optional<KeyElement> withValue(Optional<KeyElement> given) {
+    return given.isEmpty() || given.get().payload() instanceof Bytes
+        ? given
+        : given.map(it -> new KeyElement(it.name(), it.order(), it.value(), it.expiresAtMillis()));
+  }
+
+  /** As {@link Keyspace#spill}. It supersedes an earlier change of the element, which stays in the batch. */
+  void spill(Bytes id, Supplier<StoredRecord> copied, Optional<KeyElement> now, Spool spool) {
+    var layer = head.layer;
+    var earlier = layer.changes.get(id);
+    var before = earlier != null ? earlier.record : copied.get();
+    var dot = new Dot(Dot.BATCHES, tick());
+    var seen = earlier != null ? before.version() : before.seenVersion(copy.deleted);
+    var record = new StoredRecord(seen.merge(superseded).with(dot), List.of(sibling(dot, withValue(now))));
+    if (layer.spilled == null) {
+      layer.spilled = new SpilledElements(spool);
+      log.add(() -> layer.spilled = null);
+    }
+    layer.spilled.add(new Element(id, record));
+    change(new Head(head.record, head.deleted, head.summary.changing(id, before, record, head.deleted), dot.hlc(), true,
+        head.first, layer, head.bytes));
+  }
+
+  /** Empty also after a deletion of the key, which covers them. */
+  Optional<SpilledElements> spilled() {
+    return Optional.ofNullable(head.layer == null ? null : head.layer.spilled);
   }
 
   /**
@@ -461,7 +490,7 @@ final class KeyState {
 
   /** Fields have ranks of their own, so they cannot be spared. A plain write cannot be part of a purge. */
   boolean mayPurge() {
-    return !isCleared() && copy.origin != KeyCopy.Origin.MERGED
+    return !isCleared() && copy.origin != KeyCopy.Origin.MERGED && spilled().isEmpty()
         && (copy.type == ValueType.LIST || copy.type == ValueType.SET || copy.type == ValueType.SORTED_SET);
   }
 
@@ -579,6 +608,11 @@ final class KeyState {
     var record = record().withRank(Math.max(inherited, Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis))));
     if (published != null) {
       return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
+    }
+    if (spilled().isPresent()) {
+      var last = record.withElements(List.of(head.layer.spilled.last()));
+      return new KeyResult(copy, record.withElements(elements(VersionVector.EMPTY)).merge(last), head.summary,
+          KeyResult.Elements.UNKNOWN);
     }
     boolean hasFew = copy.summary().count() <= Summary.FEW;
     boolean deletesCopy = hasFew && !isCleared() && hasRemovedAll();

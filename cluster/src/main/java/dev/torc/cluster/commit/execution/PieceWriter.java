@@ -17,13 +17,14 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** Packs the keys of a long request into pieces, each of which a replica handles in a few milliseconds. */
 public final class PieceWriter {
-  private static final int PIECE_BYTES = 48 << 10;
+  static final int PIECE_BYTES = 48 << 10;
   /** A key that is only read costs one unit, and so does an element. */
-  private static final int PIECE_UNITS = 256;
+  static final int PIECE_UNITS = 256;
   private static final int UNITS_OF_A_WRITE = 6;
 
   private final BiFunction<Key, Boolean, Place> placed;
@@ -58,7 +59,7 @@ public final class PieceWriter {
 
     private void end() {
       if (units > 0) {
-        pieces.add(new Piece(replicas, Bytes.of(Arrays.copyOf(out.buffer(), out.size())), writes));
+        pieces.add(new Piece(replicas, Bytes.of(Arrays.copyOf(out.buffer(), out.size())), Optional.empty(), writes));
         bytes += out.size();
         out.clear();
         units = 0;
@@ -105,6 +106,17 @@ public final class PieceWriter {
     } else {
       pack(key);
     }
+  }
+
+  /** The elements that {@link #add} lacks of this key. */
+  void addSpilled(KeyResult key, SpilledElements spilled) {
+    var root = key.writes().withElements(List.of());
+    var open = open(key.key(), true);
+    if (!spilled.waiting().isEmpty()) {
+      open.add(new KeyPart(key.key(), key.fingerprint(), anchor, root.withElements(spilled.waiting())));
+    }
+    var head = BatchCodec.beforeElements(new KeyPart(key.key(), key.fingerprint(), anchor, root));
+    spilled.parts().forEach(part -> pieces.add(new Piece(open.replicas, head, Optional.of(part), true)));
   }
 
   /** Each part of a collection has the record of its key. */

@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
@@ -45,6 +46,11 @@ interface Reads {
 
   default Lane lane() {
     return Lane.UNLIMITED;
+  }
+
+  /** Only for a lane with pieces. */
+  default Spool spool() {
+    throw new IllegalStateException("this run has no spool");
   }
 
   /** As {@link Keyspace#checkpoint}. */

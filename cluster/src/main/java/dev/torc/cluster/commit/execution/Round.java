@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.execution;
 
 import dev.torc.cluster.batch.Piece;
 import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -23,6 +24,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -105,6 +107,9 @@ public final class Round<J> {
   private final Map<Integer, List<Key>> torn = new TreeMap<>();
   private final Set<Integer> overlong = new TreeSet<>();
   private List<Group<J>> groups = List.of();
+  private Supplier<Spool.Space> spoolSpace;
+  /** Null unless the round has spilled. */
+  private Spool spool;
   /** Null unless the round runs aside. */
   private BitSet killed;
   /** Null unless the round runs a script aside. */
@@ -135,6 +140,7 @@ public final class Round<J> {
    */
   public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, Predicate<Key> isCold,
       BooleanSupplier isOver) {
+    spoolSpace = interpreter::spoolSpace;
     if (onAdmitted == null) {
       runJobs(interpreter, store, isCold, isOver);
       return;
@@ -254,6 +260,11 @@ public final class Round<J> {
     return lane;
   }
 
+  /** Present if its only request has spilled. The caller must release it, whatever has become of the run. */
+  public Optional<Spool> spool() {
+    return Optional.ofNullable(spool);
+  }
+
   /** The groups, in the order of their first requests. */
   public List<Group<J>> groups() {
     return groups;
@@ -311,7 +322,10 @@ public final class Round<J> {
     // This drops the references of the savepoints.
     keyspace.begin(1, earlier -> {});
     for (var states = keyspace.states().iterator(); states.hasNext(); states.remove()) {
-      pieces.add(states.next().result(setting.rankLagMillis));
+      var state = states.next();
+      var result = state.result(setting.rankLagMillis);
+      pieces.add(result);
+      state.spilled().ifPresent(spilled -> pieces.addSpilled(result, spilled));
     }
     return new Group<>(done, List.of(), List.of(), List.of(), List.of(), pieces.finish());
   }
@@ -345,6 +359,12 @@ public final class Round<J> {
     @Override
     public Lane lane() {
       return lane;
+    }
+
+    @Override
+    public Spool spool() {
+      spool = spool == null ? new Spool(spoolSpace.get()) : spool;
+      return spool;
     }
 
     @Override

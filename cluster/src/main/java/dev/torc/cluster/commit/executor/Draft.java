@@ -6,6 +6,7 @@ import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.Piece;
 import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.commit.level.CommitLevel;
@@ -25,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -82,7 +84,7 @@ final class Draft {
       bytes += parts.getLast().bytes() + KeyPart.BYTES_OF_A_KEY * (1L + key.writes().elements().size());
     }
     // Replicas write each piece twice.
-    pieces.forEach(piece -> bytes += 2L * piece.parts().size());
+    pieces.forEach(piece -> bytes += 2 * piece.size());
     places.addAll(pieces.isEmpty() ? distinct : group.packed().places());
     for (int i = 0; i < places.size() && !places.getFirst().nodes().contains(self); i++) {
       Collections.swap(places, 0, i);
@@ -114,6 +116,11 @@ final class Draft {
   /** Whether it has run aside. Its lane then accounts for its keys and its memory. */
   boolean isAside() {
     return jobs.getFirst().id().isAside;
+  }
+
+  /** Present if pieces are in it. */
+  Optional<Spool> spool() {
+    return Piece.spoolOf(pieces);
   }
 
   List<Piece> piecesOf(NodeId node) {

@@ -19,6 +19,7 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.Slowness;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
@@ -97,6 +98,8 @@ final class Execution extends CompositeCoordination {
   /** Whether it is among the {@link LongRequests}. */
   boolean isAside;
   boolean callsScripts;
+  /** Whether one of its runs has spilled writes. Only its data limits the time of such a command. */
+  boolean hasSpilled;
   /** Wall time. A round aside also writes it. */
   private long readyMillis;
   /** Its programs that SCRIPT KILL has ended, and that no further run begins. Only a round of it writes them. */
@@ -540,13 +543,23 @@ final class Execution extends CompositeCoordination {
         : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within), context);
   }
 
+  /** Returns whether its client's node now sends it again, with the longest time that a request may have. */
+  boolean asksForLongestTime(EventContext context) {
+    boolean asks = hasSpilled && request.extension() == Request.Extension.FURTHER && !mayBeApplied
+        && stage != Stage.IN_BATCH && context.format() > Format.SIXTH;
+    if (asks) {
+      answer(Outcome.LacksTime.FOR_SPILLED_WRITES, context);
+    }
+    return asks;
+  }
+
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
   void onRanTooLong(EventContext context) {
     if ((isAside || hasMetLongWork) && isOnTrial() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_LONG_WORK, context);
     } else if (mayTakeLonger() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
-    } else {
+    } else if (failures > 0 || !asksForLongestTime(context)) {
       if (isAside && callsScripts && !request.mayTakeLonger()) {
         context.announce(Effect.Event.SCRIPT_OVERDUE);
       }

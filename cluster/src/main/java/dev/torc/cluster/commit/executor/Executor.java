@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Lane;
@@ -89,6 +90,7 @@ public final class Executor {
   private IntSupplier inUse = () -> 1;
   private long mostFetchedBytes = 64 << 20;
   private long longRequestMillis;
+  private long longestMillis;
   private long nextId;
 
   private final Map<Long, Execution> byId = new LinkedHashMap<>();
@@ -133,9 +135,17 @@ public final class Executor {
     longRequests.limitCommands(fetchedBytes < BYTES_FOR_TWO_LANES ? 1 : 2);
   }
 
-  /** @param millis the time of a request that is long, or waits for a long one */
-  public void allowForLongWork(long millis) {
+  /**
+   * @param millis the time of a request that is long, or waits for a long one
+   * @param spilledMillis the time of a command that spills its writes, and needs more
+   */
+  public void allowForLongWork(long millis, long spilledMillis) {
     longRequestMillis = millis;
+    longestMillis = spilledMillis;
+  }
+
+  public long longestMillis() {
+    return longestMillis;
   }
 
   public long longRequestMillis() {
@@ -430,6 +440,7 @@ public final class Executor {
       round = null;
       ranMillis += context.now().steadyMillis() - roundBegunMillis;
     }
+    ended.spool().ifPresent(spool -> ended.all().getFirst().hasSpilled = true);
     if (fault.isPresent()) {
       ended.all().forEach(
           it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
@@ -439,6 +450,7 @@ public final class Executor {
       ended.groups().forEach(group -> take(group, drafts, context));
       drafts.forEach(draft -> batches.send(draft, context));
     }
+    ended.spool().ifPresent(Spool::release);
     if (round == null) {
       releasedInRound.clear();
     }

@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.effect.Effect;
@@ -40,6 +41,9 @@ final class OpenBatches {
     var execution = draft.jobs.getLast().id();
     if (!draft.pieces.isEmpty() && execution.isOnTrial() && millis > execution.leftMillis(context) / 3) {
       execution.onRanTooLong(context);
+      return true;
+    }
+    if (millis > execution.leftMillis(context) && execution.asksForLongestTime(context)) {
       return true;
     }
     boolean lacks = millis > context.config().timeoutMillis() / 2
@@ -86,6 +90,7 @@ final class OpenBatches {
     if (draft.pieces.isEmpty()) {
       commit(draft, header, Collections.emptyMap(), context);
     } else {
+      draft.spool().ifPresent(Spool::retain);
       context.open(new StagingCoordination(draft, header, draft.leftMillis(context),
           (refusals, later) -> commit(draft, header, refusals, later)));
     }
@@ -136,6 +141,7 @@ final class OpenBatches {
 
   private void end(Draft draft) {
     discharge(draft);
+    draft.spool().ifPresent(Spool::release);
     if (!draft.isAside()) {
       executor.release(draft.keys);
       executor.window().onEnded();

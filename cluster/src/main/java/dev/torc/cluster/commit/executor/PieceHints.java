@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.Piece;
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -8,18 +9,28 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.protocol.Bytes;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /** Stores the pieces of a committed batch as hints for a replica that lacks them, one piece after the other. */
 final class PieceHints extends Coordination {
   private final NodeId owner;
   private final Iterator<Piece> pieces;
+  private final Optional<Spool> spool;
 
   PieceHints(NodeId owner, List<Piece> pieces, long timeoutMillis) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.owner = owner;
     this.pieces = pieces.stream().filter(Piece::writes).toList().iterator();
+    this.spool = Piece.spoolOf(pieces);
+    spool.ifPresent(Spool::retain);
+  }
+
+  @Override
+  public void onClosed() {
+    spool.ifPresent(Spool::release);
   }
 
   @Override
@@ -28,7 +39,7 @@ final class PieceHints extends Coordination {
       context.end(this);
       return;
     }
-    for (var part : BatchCodec.readPiece(pieces.next().parts())) {
+    for (var part : BatchCodec.readPiece(pieces.next().parts().orElse(Bytes.EMPTY))) {
       if (part.isWritten()) {
         OutcomeDelivery.keeperOf(part.key(), owner, context)
             .ifPresent(keeper -> context.ask(this, keeper, new HintStep.Keep(owner, part.key(), part.writes())));

@@ -28,6 +28,8 @@ public final class StagingCoordination extends Coordination {
   /** A pause of the garbage collector must not cost a voter. */
   public static final long SILENT_MILLIS = 6_000;
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
+  private static final StoreAnswer UNREADABLE = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
+      "the executor cannot read the writes of the command from its disk");
 
   private final Draft draft;
   private final BatchHeader header;
@@ -61,7 +63,13 @@ public final class StagingCoordination extends Coordination {
   private void goOn(EventContext context) {
     for (; next < draft.pieces.size() && open.values().stream().allMatch(steps -> steps.size() < window); next++) {
       var piece = draft.pieces.get(next);
-      piece.replicas().stream().filter(open::containsKey).forEach(voter -> send(voter, piece.parts(), context));
+      var parts = piece.parts();
+      if (parts.isEmpty()) {
+        open.keySet().forEach(voter -> refusals.put(voter, UNREADABLE));
+        open.clear();
+        break;
+      }
+      piece.replicas().stream().filter(open::containsKey).forEach(voter -> send(voter, parts.get(), context));
     }
     if (open.values().stream().allMatch(Deque::isEmpty)) {
       onTimeout(context);

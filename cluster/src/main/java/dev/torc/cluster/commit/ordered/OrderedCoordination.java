@@ -90,6 +90,7 @@ public final class OrderedCoordination extends Coordination {
   private boolean wasGivenBack;
   /** Whether it is long, or waits for a long request. */
   private boolean isLong;
+  private boolean hasLongestTime;
   /** Whether its sends only use up its id. */
   private boolean isVoiding;
   /** The time that it asks for afterwards. */
@@ -345,7 +346,7 @@ public final class OrderedCoordination extends Coordination {
    * kept says nothing about a higher level.
    */
   private Request.Extension extension(EventContext context) {
-    if (terms.timeoutMillis() != 0 || isVoiding
+    if (terms.timeoutMillis() != 0 || isVoiding || hasLongestTime
         || sending == Request.Sending.AFTER_LOSS || (once == null ? mayBeApplied() && !chosen.isMajority() : isLong)) {
       return Request.Extension.NONE;
     }
@@ -471,11 +472,13 @@ public final class OrderedCoordination extends Coordination {
   private void prolong(Outcome.LacksTime lack, EventContext context) {
     isProlonged = true;
     allowForBytes(lack.bytes(), context.config());
-    isLong = lack.equals(Outcome.LacksTime.FOR_LONG_WORK);
+    hasLongestTime = lack.equals(Outcome.LacksTime.FOR_SPILLED_WRITES);
+    isLong = hasLongestTime || lack.equals(Outcome.LacksTime.FOR_LONG_WORK);
     if (isLong) {
       isNearby &= keys.isEmpty();
       long usedMillis = timeoutMillis(context.config()) - leftMillis(context);
-      allowUpTo(usedMillis + Math.max(own.longRequestMillis(), context.config().maxTimeoutMillis()), context.config());
+      long millis = hasLongestTime ? own.longestMillis() : own.longRequestMillis();
+      allowUpTo(usedMillis + Math.max(millis, context.config().maxTimeoutMillis()), context.config());
     }
     takeId(context);
     send(context);

@@ -90,7 +90,7 @@ public final class RecordCodec {
     if (record.elements().isEmpty()) {
       writeOne(record, out);
     } else {
-      writeOne(record, out.u8(WITH_ELEMENTS));
+      writeBeforeElements(record, out);
       writeElements(record.elements(), out);
     }
     return out;
@@ -117,6 +117,11 @@ public final class RecordCodec {
     } catch (IllegalArgumentException broken) {
       throw new MalformedException(broken.getMessage());
     }
+  }
+
+  /** {@link #writeElements} must follow, with at least one element. */
+  public static void writeBeforeElements(StoredRecord record, ByteWriter out) {
+    writeOne(record, out.u8(WITH_ELEMENTS));
   }
 
   public static void writeElements(List<Element> elements, ByteWriter out) {

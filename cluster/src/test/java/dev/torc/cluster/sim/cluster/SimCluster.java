@@ -73,6 +73,7 @@ public final class SimCluster {
   private boolean delaysOutcomes;
   private boolean delaysShards;
   private Interpreter interpreter = SimPrograms::run;
+  private final SimSpools spools = new SimSpools();
   private long asideMillis;
   private final Map<Effect.Event, Integer> events = new EnumMap<>(Effect.Event.class);
 
@@ -379,7 +380,11 @@ public final class SimCluster {
   }
 
   Interpreter interpreter() {
-    return interpreter;
+    return spools.addTo(interpreter);
+  }
+
+  public SimSpools spools() {
+    return spools;
   }
 
   boolean isShardBusy(RandomStream random) {

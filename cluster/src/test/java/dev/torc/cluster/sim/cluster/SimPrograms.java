@@ -12,6 +12,7 @@ import dev.torc.commands.program.ProgramLimits;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
+import dev.torc.commands.program.Rest;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.BigEndian;
@@ -219,14 +220,33 @@ public final class SimPrograms {
       if (hasSmallBatches && Math.floorMod(request.seed(), ONE_LONG_IN) == 0) {
         keyspace.checkpoint(true);
       }
-      boolean isLimited = hasSmallBatches && request.programs().stream().allMatch(it -> goesOnInParts(it.work()));
+      boolean isLimited = hasSmallBatches && request.programs().stream().allMatch(it -> keepsItsReply(it.work()));
       return run(request, keyspace, nowMillis, mostBytes, isLimited ? OF_SMALL_BATCHES : RUNNER,
           hasSegments ? WITH_SEGMENTS : HOST);
     };
   }
 
+  /** A single command spills its writes if it has more than three. */
+  public static Interpreter spilling() {
+    return (program, keyspace, nowMillis, mostBytes) -> run(ProgramRequest.decode(program), keyspace, nowMillis,
+        mostBytes, OF_SMALL_BATCHES, HOST);
+  }
+
+  /** As an executor of format 6, which runs only a part of this command. */
+  public static Interpreter leavingRest(String command, String part, Rest rest) {
+    return (program, keyspace, nowMillis, mostBytes) -> {
+      var request = ProgramRequest.decode(program);
+      if (!request.programs().getFirst().work().equals(step(command))) {
+        return run(program, keyspace, nowMillis, mostBytes);
+      }
+      var done = RUNNER.run(ProgramRequest.decode(request(part).program()), keyspace, nowMillis, mostBytes, HOST);
+      return reply(request, nowMillis, List.of(new ProgramResult(done.getFirst().reply(), false, Optional.of(rest),
+          List.of(), List.of(), List.of(), List.of(), List.of(), List.of())));
+    };
+  }
+
   /** The limit shortens the replies of these two commands. */
-  private static boolean goesOnInParts(Program.Work work) {
+  private static boolean keepsItsReply(Program.Work work) {
     return work instanceof Program.Words it
         && Stream.of("XREADGROUP", "XAUTOCLAIM").noneMatch(it.words().getFirst()::isWord);
   }

@@ -1,8 +1,11 @@
 package dev.torc.cluster.sim.history;
 
 import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Piece;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
@@ -10,6 +13,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -36,6 +40,8 @@ public final class BatchOracle {
   private final CausalOracle causal;
   /** By the identity of their writes. */
   private final Map<StoredRecord, Round.Group<?>> groups = new IdentityHashMap<>();
+  /** By their first pieces, which have the records of their keys. */
+  private final Map<Bytes, Round.Group<?>> spilled = new TreeMap<>();
   private final Map<Long, List<Round.Group<?>>> open = new TreeMap<>();
   private final Map<Long, Verdict> verdicts = new TreeMap<>();
   private final List<Committed> committed = new ArrayList<>();
@@ -68,6 +74,9 @@ public final class BatchOracle {
   public void onRound(Round<?> round) {
     for (var group : round.groups()) {
       group.keys().stream().filter(key -> !key.writes().isEmpty()).forEach(key -> groups.put(key.writes(), group));
+      if (round.spool().isPresent() && !group.packed().pieces().isEmpty()) {
+        spilled.put(group.packed().pieces().getFirst().head(), group);
+      }
     }
   }
 
@@ -75,6 +84,8 @@ public final class BatchOracle {
   public void onSent(StoreStep step) {
     switch (step) {
       case BatchStep.Prepare it -> onPrepare(it.batch());
+      case BatchStep.Stage it when spilled.containsKey(it.parts()) ->
+        open.putIfAbsent(it.batch(), List.of(spilled.get(it.parts())));
       case BatchStep.End it -> onEnd(it.id(), it.verdict());
       default -> {
       }
@@ -100,7 +111,15 @@ public final class BatchOracle {
       for (var group : open.remove(id)) {
         group.jobs().forEach(job -> committed.add(new Committed(job.reply(), job.hasWritten(), kernel.now())));
         group.keys().forEach(key -> causal.onCommitted(key.key(), key.writes()));
+        onCommitted(group.packed().pieces());
       }
     }
+  }
+
+  private void onCommitted(List<Piece> pieces) {
+    var records = new TreeMap<Key, StoredRecord>();
+    pieces.stream().filter(piece -> piece.tail().isEmpty()).flatMap(it -> BatchCodec.readPiece(it.head()).stream())
+        .filter(KeyPart::isWritten).forEach(part -> records.put(part.key(), part.writes()));
+    records.forEach(causal::onCommitted);
   }
 }

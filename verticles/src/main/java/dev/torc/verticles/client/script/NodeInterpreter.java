@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
@@ -102,6 +103,11 @@ public final class NodeInterpreter implements Interpreter {
   @Override
   public Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
     return new Host(keyspace.isAside()).run(program, keyspace, nowMillis, mostBytes);
+  }
+
+  @Override
+  public Spool.Space spoolSpace() {
+    return node.engine().spoolSpace();
   }
 
   @Override

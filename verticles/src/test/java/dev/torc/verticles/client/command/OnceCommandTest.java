@@ -98,14 +98,14 @@ class OnceCommandTest extends SharedNode {
   }
 
   @Test
-  void aCommandThatRunsInPartsIsNotRepeated() {
+  void aLargeCommandIsNotRepeated() {
     for (int i = 0; i < 30; i++) {
       client.ask("RPUSH long" + " x".repeat(1_000));
     }
     assertThat(client.ask(once("a", 1, "COPY long copy"))).isEqualTo(":1");
     assertThat(client.ask(once("a", 2, "COPY long copy"))).startsWith("-UNCERTAIN the command is too large");
     assertThat(client.ask(once("b", 1, "LTRIM long 12000 -1"))).isEqualTo("+OK");
-    assertThat(client.ask(once("b", 2, "LTRIM long 12000 -1"))).startsWith("-UNCERTAIN the command is too large");
+    assertThat(client.ask(once("b", 2, "LTRIM long 12000 -1"))).isEqualTo("+OK");
     assertThat(client.askAll("LLEN long", "LLEN copy")).containsExactly(":18000", ":30000");
   }
 

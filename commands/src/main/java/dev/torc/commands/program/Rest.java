@@ -1,10 +1,10 @@
-package dev.torc.commands.run;
+package dev.torc.commands.program;
 
 import dev.torc.protocol.collection.IndexRange;
 import java.util.Optional;
 
 /**
- * What is left to do of a command such as LTRIM or XTRIM that has removed as many elements as one batch takes.
+ * What an executor of format 6 has left to do of a large command such as LTRIM. Later formats leave nothing.
  *
  * @param indexes replace those of the command; empty if it has none
  */
