@@ -93,6 +93,7 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   public Optional<StoreAnswer.Failed> write(List<Row> rows) {
     var tables = database.enter();
     batch = batch == null ? new WriteBatch() : batch;
+    boolean isTried = false;
     try {
       if (tables == null || !isLoaded()) {
         return Optional.of(REOPENED);
@@ -108,13 +109,15 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
         }
       }
       tables.stopCounting();
+      isTried = true;
       database.writeUnsynced(tables, batch);
       return Optional.empty();
     } catch (WriteStall later) {
       return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the disk is too slow for the writes"));
     } catch (RocksDBException cause) {
       return Optional.of(new StoreAnswer.Failed(
-          isIncomplete(cause) ? StoreAnswer.Cause.DISK : StoreAnswer.Cause.COMMIT, EngineException.line(cause)));
+          !isTried || isIncomplete(cause) ? StoreAnswer.Cause.DISK : StoreAnswer.Cause.COMMIT,
+          EngineException.line(cause)));
     } finally {
       database.leave();
       if (batch.getDataSize() > KEPT_BYTES) {

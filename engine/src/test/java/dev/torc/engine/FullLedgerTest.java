@@ -47,18 +47,19 @@ class FullLedgerTest {
 
   @Test
   void aVoteThatDoesNotFitIntoTheLogIsRefusedForGood() throws IOException {
-    int votes = 0;
+    int votes = 1;
     try (var engine = open()) {
       Scratch.stopUpkeep(engine);
+      assertThat(vote(engine, votes)).isEqualTo(LedgerSteps.YES);
       Files.write(disk.resolve("ballast"), new byte[(int) Files.getFileStore(disk).getUsableSpace()]);
 
-      var answer = vote(engine, 1);
+      var answer = vote(engine, votes + 1L);
       while (answer.equals(LedgerSteps.YES)) {
         answer = vote(engine, ++votes + 1L);
       }
 
       assertThat(answer).isInstanceOfSatisfying(StoreAnswer.Failed.class, failed -> {
-        assertThat(failed.cause()).isEqualTo(StoreAnswer.Cause.DISK);
+        assertThat(failed.cause()).as(failed.reason()).isEqualTo(StoreAnswer.Cause.DISK);
         assertThat(failed.reason()).contains("No space left");
       });
       Files.delete(disk.resolve("ballast"));

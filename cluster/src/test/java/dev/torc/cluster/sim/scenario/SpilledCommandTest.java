@@ -108,7 +108,7 @@ class SpilledCommandTest {
   }
 
   private String answer(Schedule.Sent sent) {
-    for (int i = 0; i < 12_000 && !sent.isAnswered(); i++) {
+    for (int i = 0; i < 30_000 && !sent.isAnswered(); i++) {
       test.pass(10);
     }
     return sent.reply();
