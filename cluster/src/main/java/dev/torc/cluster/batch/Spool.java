@@ -1,5 +1,6 @@
 package dev.torc.cluster.batch;
 
+import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.protocol.Bytes;
 import java.util.Optional;
 
@@ -11,11 +12,7 @@ public final class Spool {
 
   /** What the node has for one spool. */
   public interface Space {
-    /**
-     * Returns the position of the bytes.
-     *
-     * @throws dev.torc.commands.keyspace.SpillFailed if they are not stored
-     */
+    /** Returns the position of the bytes. If they are not stored, it throws a {@link Spool#failure}. */
     long append(Bytes bytes);
 
     /** Empty if the disk fails. */
@@ -36,6 +33,11 @@ public final class Spool {
 
   public Spool(Space space) {
     this.space = space;
+  }
+
+  /** The exception that ends a command whose writes cannot be stored. */
+  public static RuntimeException failure(String reason) {
+    return new SpillFailed("the writes of the command cannot be stored: " + reason);
   }
 
   public Part append(Bytes bytes) {

@@ -1,7 +1,6 @@
 package dev.torc.engine.files;
 
 import dev.torc.cluster.batch.Spool;
-import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.protocol.Bytes;
 import java.io.EOFException;
 import java.io.IOException;
@@ -32,35 +31,28 @@ public final class SpoolFile implements Spool.Space {
     this.reserveBytes = reserveBytes;
   }
 
-  /**
-   * @param reserveBytes the free space that it leaves to the database
-   * @throws SpillFailed if the file cannot be made
-   */
+  /** @param reserveBytes the free space that it leaves to the database */
   public static SpoolFile in(Path directory, long reserveBytes) {
     try {
       var disk = Files.getFileStore(directory);
       return new SpoolFile(FileChannel.open(Files.createTempFile(directory, "spool", null), StandardOpenOption.READ,
           StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE), disk, reserveBytes);
     } catch (IOException failed) {
-      throw failure(failed.toString());
+      throw Spool.failure(failed.toString());
     }
-  }
-
-  private static SpillFailed failure(String reason) {
-    return new SpillFailed("the writes of the command cannot be stored: " + reason);
   }
 
   @Override
   public long append(Bytes bytes) {
     try {
       if (disk.getUsableSpace() - bytes.size() < reserveBytes) {
-        throw failure("the disk is nearly full after " + size + " bytes");
+        throw Spool.failure("the disk is nearly full after " + size + " bytes");
       }
       for (int done = 0; done < bytes.size();) {
         done += channel.write(part(bytes.array(), done, bytes.size()), size + done);
       }
     } catch (IOException failed) {
-      throw failure(failed.toString());
+      throw Spool.failure(failed.toString());
     }
     size += bytes.size();
     return size - bytes.size();
