@@ -6,11 +6,15 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.assertj.core.api.Assertions;
 
 /** A disk of 64 MB in memory for the data directory of a node. It can be filled to the last byte. */
 public final class SmallDisk implements AutoCloseable {
   private static final int BLOCK = 64 << 10;
+
+  private static final Set<String> IN_USE = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
   private final Path ballast;
@@ -23,6 +27,7 @@ public final class SmallDisk implements AutoCloseable {
   /** @param directory is created */
   static SmallDisk mount(Path directory) {
     removeLeftovers();
+    IN_USE.add(directory.toString());
     try {
       Files.createDirectories(directory);
     } catch (IOException failed) {
@@ -46,10 +51,12 @@ public final class SmallDisk implements AutoCloseable {
 
   /** Removes what a killed run has left. */
   private static void removeLeftovers() {
-    mounted().lines().forEach(left -> Program.run("umount", "-l", left));
+    mounted().lines().filter(at -> !IN_USE.contains(at)).forEach(left -> Program.run("umount", "-l", left));
   }
 
   void fill() {
+    Assertions.assertThat(mounted().lines()).as("or the ballast would fill the machine's disk")
+        .contains(directory.toString());
     var block = new byte[BLOCK];
     try (var out = Files.newOutputStream(ballast)) {
       while (true) {
@@ -72,5 +79,6 @@ public final class SmallDisk implements AutoCloseable {
   @Override
   public void close() {
     Program.run("umount", "-l", directory.toString());
+    IN_USE.remove(directory.toString());
   }
 }
