@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
  */
 final class RehearsedRequests {
   private static final int KEYS = 16;
-  private static final String PLAIN = IntStream.range(0, 20)
+  /** It is odd, so that both nodes get plain requests. */
+  private static final int PLAIN_EVERY = 3;
+  private static final String STRINGS = IntStream.range(0, 20)
       .mapToObj(key -> "SET k" + key + " 1\nGET k" + key + "\n").collect(Collectors.joining());
   private static final String SCRIPT = """
       local id = redis.call('incr', KEYS[1] .. 'id')
@@ -65,6 +67,7 @@ final class RehearsedRequests {
   static String of(int connection) {
     var ordered = ORDERED.replace("#", Integer.toString(connection % KEYS)).replace("@", Integer.toString(connection))
         .replace("%s", SCRIPT);
-    return (PLAIN + ordered + "QUIT\n").replace("\n", "\r\n");
+    var plain = connection % PLAIN_EVERY == 0 ? "KV.LEVEL READ SLOPPY WRITE SLOPPY\n" + STRINGS : "";
+    return (STRINGS + ordered + plain + "QUIT\n").replace("\n", "\r\n");
   }
 }

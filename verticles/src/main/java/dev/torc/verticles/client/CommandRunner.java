@@ -170,6 +170,12 @@ public final class CommandRunner implements CommandHandler {
     }
   }
 
+  /** A part of a snapshot. Unlike a client's SCAN, it has only the slots that are announced at this node now. */
+  void runInSnapshot(KeyspaceCommand command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    keyspace.run(command, connection.session().scope().slots(view.get()), by, reply);
+  }
+
   private void run(KvCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case KvCommand.Get request -> kv.get(request, by, reply);

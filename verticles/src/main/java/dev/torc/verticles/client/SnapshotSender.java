@@ -9,6 +9,7 @@ import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.table.CommandParser;
@@ -17,7 +18,6 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.Reservation;
@@ -56,7 +56,7 @@ final class SnapshotSender implements KeyServer {
   private static final int FREE_REPLY_BYTES = 1 << 10;
   private static final int MARK_BYTES = 20;
 
-  private final CommandHandler handler;
+  private final CommandRunner handler;
   private final ClientConnection connection;
   private final ConnectionTerms by;
   private final NodeMemory memory;
@@ -68,7 +68,7 @@ final class SnapshotSender implements KeyServer {
   private boolean hasSent;
 
   /** Must be called on the event loop, as a step of SYNC. */
-  SnapshotSender(CommandHandler handler, ClientConnection connection, ConnectionTerms by, NodeMemory memory,
+  SnapshotSender(CommandRunner handler, ClientConnection connection, ConnectionTerms by, NodeMemory memory,
       Context context) {
     this.memory = memory;
     this.handler = handler;
@@ -184,8 +184,12 @@ final class SnapshotSender implements KeyServer {
     var spec = CommandTable.find(words);
     var command = connection.denial(by.identity(), spec, words, AclLog.Moment.TOPLEVEL)
         .<Command>map(denial -> new Command.Refused(denial.error(spec))).orElseGet(() -> parser.parse(words));
-    handler.follow(handler.choose(spec, command, terms), new CommandCall(words, command, connection, terms, reply),
-        connection);
+    if (command instanceof KeyspaceCommand.Scan scan) {
+      handler.runInSnapshot(scan, connection, terms, reply);
+    } else {
+      handler.follow(handler.choose(spec, command, terms), new CommandCall(words, command, connection, terms, reply),
+          connection);
+    }
   }
 
   /** Runs a step in a scope of its own. The result fails after a fault, and if the connection ends. */

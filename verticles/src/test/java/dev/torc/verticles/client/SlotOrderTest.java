@@ -9,6 +9,7 @@ import dev.torc.verticles.SharedNode;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,7 +24,8 @@ class SlotOrderTest extends SharedNode {
 
   @BeforeAll
   static void start() {
-    node = OneNode.start(directory, Map.of("request.timeout", "1 minute", "client.output-limit", "8 MiB"));
+    node = OneNode.start(directory, Map.of("request.timeout", "1 minute", "client.max-bulk", "1 MiB",
+        "client.output-limit", "8 MiB", "client.reply-limit", "8 MiB"));
   }
 
   private static RespClient clusterClient() {
@@ -52,7 +54,7 @@ class SlotOrderTest extends SharedNode {
     assertThat(node.state().events().of(Effect.Event.STRONG) - before).isGreaterThanOrEqualTo(50);
   }
 
-  /** The node has not seen the sizes of these values. Together they are over three times the limit for replies. */
+  /** The node has not seen the sizes of these values. Together they are twice the limit for replies. */
   @ParameterizedTest
   @CsvSource({"list%d, RPUSH, LINDEX %s 0", "string%d, GETSET, GET %s"})
   void largeRepliesOfManySlotsDoNotPileUp(String key, String write, String read) {
@@ -76,9 +78,11 @@ class SlotOrderTest extends SharedNode {
     var value = "v".repeat(1_000_000);
     IntStream.range(0, keys).forEach(i -> client.ask("RPUSH job" + i + " " + value));
     try (var pipeline = clusterClient()) {
-      pipeline.send(lines("LPOP job%d", keys));
+      pipeline.send(Stream.of(lines("LPOP empty%d", keys), lines("LPOP job%d", keys)).flatMap(Stream::of)
+          .toArray(String[]::new));
       // The client reads nothing meanwhile.
       client.ask("BLPOP nothing 0.5");
+      assertThat(pipeline.read(keys)).containsOnly("nil");
       IntStream.range(0, keys).forEach(i -> assertThat(pipeline.read()).hasSize(value.length() + 2));
     }
   }

@@ -29,9 +29,9 @@ class AccessSettingsTest {
   Path directory;
 
   @Test
-  void withoutSettingsEveryClientMayDoEverything() {
+  void withoutSettingsEveryClientOfThisMachineMayDoEverything() {
     assertThat(NodeConfig.of(Map.of()).access())
-        .isEqualTo(new AccessSettings(List.of(), false, Credential.configured(UserTable.OPEN, List.of())));
+        .isEqualTo(new AccessSettings(List.of(), true, Credential.configured(UserTable.OPEN, List.of())));
   }
 
   @Test

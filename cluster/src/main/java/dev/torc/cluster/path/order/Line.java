@@ -301,10 +301,10 @@ public final class Line extends CommandScope {
     return places.stream().allMatch(place -> place.work.onlyReads());
   }
 
-  private void endRequest(long replyBytes) {
+  private void endRequest() {
     if (isInWindow) {
       isInWindow = false;
-      window.onEnded(replyBytes);
+      window.onEnded();
     }
     if (ticket != null) {
       ticket.end();
@@ -398,7 +398,7 @@ public final class Line extends CommandScope {
   // ---- outcomes
 
   private void onOutcome(List<Place> sent, Outcome outcome) {
-    endRequest(outcome instanceof Outcome.Executed it ? it.reply().size() : 0);
+    endRequest();
     if (outcome instanceof Outcome.Executed executed) {
 
       var results = ProgramResult.decode(executed.reply());
@@ -536,7 +536,7 @@ public final class Line extends CommandScope {
   /** The exception may concern any command of the line, so all of them end. */
   @Override
   public void onFault(Throwable fault) {
-    endRequest(0);
+    endRequest();
     List.copyOf(places).forEach(place -> place.onFault(fault));
   }
 }

@@ -4,6 +4,7 @@ import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.spec.KeyUse;
 import dev.torc.protocol.command.table.CommandTable;
@@ -23,8 +24,12 @@ public final class OrderedSizes {
 
   /** Whether the reply may have what a key of any type holds. That of an increment is short. */
   public static boolean mayReturnValues(Command command, List<Bytes> words) {
-    return !(command instanceof StrongCommand.Add)
-        && CommandTable.find(words).keyUses(words).stream().anyMatch(KeyUse::isRead);
+    return switch (command) {
+      case StrongCommand.Add add -> false;
+      // Their keys lack the flag for reads, as in Redis.
+      case StreamCommand.Claim _,StreamCommand.AutoClaim _ -> true;
+      default -> CommandTable.find(words).keyUses(words).stream().anyMatch(KeyUse::isRead);
+    };
   }
 
   /** The size of the large values that the command is known to return. */

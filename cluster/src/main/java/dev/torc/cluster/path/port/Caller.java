@@ -26,6 +26,11 @@ public interface Caller {
   /** Whether the client has left so long ago, or at such a time, that its commands no longer begin. */
   boolean isAbandoned();
 
+  /** How many replies with a value of the largest size may wait for a cluster client. */
+  default int maxLargeReplies() {
+    return Integer.MAX_VALUE;
+  }
+
   /** Whether the socket takes no more replies. */
   boolean isOutputFull();
 

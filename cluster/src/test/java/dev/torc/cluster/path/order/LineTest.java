@@ -40,7 +40,7 @@ class LineTest {
     var kernel = new SimKernel(1, false);
     var loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.nextStream("loop"), Runnable::run);
     var line = new Line(new Lines.Owner(new Client(false, true, false, false, false), ConnectionTerms.ALL_SLOTS),
-        new Line.Sender(null, loop, null, null, (client, empty) -> {}), new ReplyWindow(), false);
+        new Line.Sender(null, loop, null, null, (client, empty) -> {}), new ReplyWindow(1), false);
     var first = line.add(ConnectionTerms.fresh(1), reply -> {});
     var second = new WeakReference<>(line.add(ConnectionTerms.fresh(1), reply -> {}));
 

@@ -480,10 +480,22 @@ public final class ClientConnection implements Caller {
     }
   }
 
+  /** The lines of a cluster client run at the same time, so their replies get more room. */
+  private long unreadLimitBytes() {
+    return outputLimitBytes()
+        + (isClusterClient() && session.identity().isKnown() ? loop.limits().replyLimitBytes() : 0);
+  }
+
+  /** A request also has up to a megabyte of other replies. The last place is for those of reads. */
+  @Override
+  public int maxLargeReplies() {
+    return Math.clamp(unreadLimitBytes() / (loop.limits().maxBulkBytes() + (1L << 20)) - 1, 1, Integer.MAX_VALUE);
+  }
+
   void checkUnread() {
-    if (output.unsentBytes() > outputLimitBytes()) {
+    if (output.unsentBytes() > unreadLimitBytes()) {
       LOG.warn("closing {}: more than {} bytes of replies wait to be read (client.output-limit)", session.address,
-          outputLimitBytes());
+          unreadLimitBytes());
       drop();
     } else {
       flushLater();
