@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  * a power cut of all nodes. A cluster also has a partition and slow links, and in some seeds its slots move. The seed
  * adds further faults of {@link Simulation}, except lost disks and clocks beyond their limit.
  */
-final class OneServerSimulation {
+public final class OneServerSimulation {
   private static final long END_MILLIS = 30_000;
   private static final long STEP_MILLIS = 100;
   private static final int MOVES_EVERY = 3;
@@ -70,12 +70,12 @@ final class OneServerSimulation {
   private final OneServerWorkload workload;
   private int busyClients;
 
-  private OneServerSimulation(long seed, Defaults defaults, boolean tracing) {
+  private OneServerSimulation(long seed, Defaults defaults, Mutant mutant, boolean tracing) {
     this.kernel = new SimKernel(seed, tracing);
     this.random = kernel.stream("one server", 0);
     int nodes = nodesOf(seed);
     var config = SimConfig.mild(seed, nodes, defaults.sync());
-    this.cluster = new SimCluster(kernel, config, new SeveralLoops(), nodes > 1 && seed % MOVES_EVERY == 0);
+    this.cluster = new SimCluster(kernel, config, mutant, nodes > 1 && seed % MOVES_EVERY == 0);
     this.workload = new OneServerWorkload(kernel.stream("commands", 0), kernel::now, SimConfig.LARGE_BYTES);
     cluster.useDefaultLevels(defaults.levels());
   }
@@ -85,7 +85,12 @@ final class OneServerSimulation {
   }
 
   static Result run(long seed, Defaults defaults, boolean tracing) {
-    return new OneServerSimulation(seed, defaults, tracing).run();
+    return new OneServerSimulation(seed, defaults, new SeveralLoops(), tracing).run();
+  }
+
+  /** The invariants that a mutant breaks under the product's defaults. */
+  public static Map<Invariant, String> broken(long seed, Mutant mutant) {
+    return new OneServerSimulation(seed, Defaults.OF_THE_PRODUCT, mutant, false).run().broken();
   }
 
   private Result run() {

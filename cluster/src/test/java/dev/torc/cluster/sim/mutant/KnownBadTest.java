@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.CollectionSimulation;
 import dev.torc.cluster.sim.Liveness;
+import dev.torc.cluster.sim.OneServerSimulation;
 import dev.torc.cluster.sim.RequirementSimulation;
 import dev.torc.cluster.sim.Sickness;
 import dev.torc.cluster.sim.Simulation;
@@ -49,12 +50,13 @@ class KnownBadTest {
     PIPELINES,
     QUEUES,
     REQUIREMENTS,
+    ONE_SERVER,
     WRONG_CLOCK;
 
     @Override
     public boolean fits(long seed) {
       return switch (this) {
-        case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES, REQUIREMENTS -> true;
+        case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES, REQUIREMENTS, ONE_SERVER -> true;
         case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
         case WRONG_CLOCK -> !SimConfig.of(seed).mayLoseWrites();
         case REPETITIONS -> !SimConfig.of(seed).farJumps();
@@ -71,6 +73,7 @@ class KnownBadTest {
         case COUNTERS -> CollectionSimulation.run(seed, mutant, null, CounterWorkload::new);
         case REPETITIONS -> CollectionSimulation.run(seed, mutant, null, RepeatingWorkload::new);
         case PIPELINES -> CollectionSimulation.run(seed, mutant, null, PipelineWorkload::new);
+        case ONE_SERVER -> OneServerSimulation.broken(seed, mutant);
         case REQUIREMENTS -> RequirementSimulation.run(seed, mutant, false).broken();
         case WRONG_CLOCK -> Liveness.run(seed, Sickness.CLOCK_AHEAD, mutant);
         case QUEUES -> CollectionSimulation.run(seed, mutant, null, QueueWorkload::new);
@@ -218,6 +221,7 @@ class KnownBadTest {
     FORGETS_WEAK_WRITES(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.ForgetsWeakWrites::new, Run.PIPELINES,
         Need.KEPT_WRITES, Need.BUSY_CLIENTS),
     FOLLOWS_ITS_OWN_CLOCK(Invariant.NOTHING_ENDS_EARLY, ShellMutants.FollowsItsOwnClock::new, Run.WRONG_CLOCK),
+    IS_PLAIN_BY_DEFAULT(Invariant.IS_ONE_SERVER, PathMutants.IsPlainByDefault::new, Run.ONE_SERVER),
     MERGES_POPS(Invariant.ITEMS_ARE_TAKEN_ONCE, PathMutants.MergesPops::new, Run.QUEUES),
     MERGES_AT_ANY_LEVEL(Invariant.COMMANDS_ARE_SERIALIZABLE, PathMutants.MergesAtAnyLevel::new, Run.COMMANDS,
         Need.BUSY_CLIENTS),

@@ -7,6 +7,7 @@ import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.option.Level;
 import java.util.Optional;
 
@@ -29,6 +30,18 @@ final class PathMutants {
       return of.write().equals(Optional.of(Level.ONE))
           ? of
           : ConnectionTerms.fresh(of.line()).withIdentity(of.identity()).withLevels(of.read(), of.write());
+    }
+  }
+
+  /** GET, SET and their relatives are plain, although nothing names a level. */
+  static final class IsPlainByDefault extends Mutant {
+    @Override
+    public CommandPath path(Command command, CommandPath chosen) {
+      return switch (command) {
+        case DataCommand.Get _,DataCommand.Set _,DataCommand.MGet _,DataCommand.MSet _ ->
+          new CommandPath.Plain(false, chosen);
+        default -> chosen;
+      };
     }
   }
 
