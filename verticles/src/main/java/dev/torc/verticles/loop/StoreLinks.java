@@ -29,12 +29,14 @@ final class StoreLinks {
 
   private final LoopTurn turn;
   private final LedgerWorker.Receiver fromLedger;
+  private final ValueSizes sizes;
   private LedgerWorker ledger;
   private DiskWorker disks;
   private boolean isLedgerDue;
 
   StoreLinks(List<StorageShard> stores, Context context, LoopTurn turn, ValueSizes sizes, ShardLink.Answers answers) {
     this.turn = turn;
+    this.sizes = sizes;
     this.fromLedger = (tickets, done) -> LoopTurn.later(context, () -> answers.accept(tickets, done));
     for (var store : stores) {
       requests.add(new ShardLink(store, context, turn, sizes, false, answers));
@@ -51,6 +53,7 @@ final class StoreLinks {
   /** Scans, counts and comparisons may go to any shard, because they read what all shards have committed. */
   void add(Effect.Store store) {
     if (EpochStep.within(store.step()) instanceof BatchStep step) {
+      noteSizes(step);
       addForLedger(step, store.ticket());
       return;
     }
@@ -83,6 +86,17 @@ final class StoreLinks {
       case EpochStep step -> throw new IllegalArgumentException("an epoch within another: " + step);
     };
     (store.isBackground() ? background : requests).get(slot % requests.size()).add(store.ticket(), store.step());
+  }
+
+  /** The first read of a large string through this replica then waits for memory, and is not refused. */
+  private void noteSizes(BatchStep step) {
+    if (step instanceof BatchStep.Prepare prepare && prepare.valueBytes() > ValueSizes.ABOVE_BYTES) {
+      for (var part : prepare.batch().keys()) {
+        if (part.writes().elements().isEmpty() && part.writes().valueBytes() > ValueSizes.ABOVE_BYTES) {
+          sizes.saw(part.key().bytes(), part.writes().valueBytes());
+        }
+      }
+    }
   }
 
   /** The ledger is woken at the end of the turn, so that the steps of a turn share its sync. */

@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node learns the sizes of values from the replies of ordered reads. */
+/** A node learns the sizes of values from ordered commands. */
 class OrderedSizesTest {
   private static final int KEYS = 1_000;
   /** It holds one value of the assumed size. */
@@ -32,6 +32,17 @@ class OrderedSizesTest {
       assertThat(node.state().events().of(Effect.Event.STRONG) - before).isLessThan(KEYS / 10);
       client.ask("GET large");
       assertThat(node.state().memory().knownBytes(Bytes.of("large"))).isBetween(100_000L, 100_100L);
+    }
+  }
+
+  @Test
+  void aReplicaKnowsTheSizeOfAStringThatABatchHasWritten(@TempDir Path data) {
+    var large = "v".repeat(100_000);
+    try (var node = OneNode.start(data); var client = node.connect()) {
+      client.askAll("EVAL redis.call('SET','string',ARGV[1]) 0 " + large, "HSET hash field " + large);
+
+      assertThat(node.state().memory().knownBytes(Bytes.of("string"))).isBetween(100_000L, 100_100L);
+      assertThat(node.state().memory().knownBytes(Bytes.of("hash"))).isZero();
     }
   }
 

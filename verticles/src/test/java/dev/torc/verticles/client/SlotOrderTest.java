@@ -54,7 +54,7 @@ class SlotOrderTest extends SharedNode {
     assertThat(node.state().events().of(Effect.Event.STRONG) - before).isGreaterThanOrEqualTo(50);
   }
 
-  /** The node has not seen the sizes of these values. Together they are twice the limit for replies. */
+  /** Together these values are twice the limit for replies. */
   @ParameterizedTest
   @CsvSource({"list%d, RPUSH, LINDEX %s 0", "string%d, GETSET, GET %s"})
   void largeRepliesOfManySlotsDoNotPileUp(String key, String write, String read) {
