@@ -26,6 +26,7 @@ public final class ByteBudget {
   private final long limitBytes;
   private final Deque<Share> waiting = new ArrayDeque<>();
   private long heldBytes;
+  private long turns;
   private Share overdrawn;
   private volatile boolean overLimit;
 
@@ -85,7 +86,9 @@ public final class ByteBudget {
       if (newcomersWait && share.held == 0) {
         continue;
       }
+      boolean isNewcomer = share.held == 0;
       if (take(share, share.wanted, share.mayOverdraw)) {
+        turns += isNewcomer ? 1 : 0;
         each.remove();
         share.wanted = 0;
         granted.add(share.onGranted);
@@ -106,6 +109,13 @@ public final class ByteBudget {
 
     private Share(Runnable onGranted) {
       this.onGranted = onGranted;
+    }
+
+    @Override
+    public long turns() {
+      synchronized (ByteBudget.this) {
+        return turns;
+      }
     }
 
     @Override

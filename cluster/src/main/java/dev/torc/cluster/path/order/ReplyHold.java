@@ -53,6 +53,9 @@ public final class ReplyHold {
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private long expectedBytes;
   private long unsentBytes;
+  /** The turns of the budget at the last check, and when the queue has last moved. */
+  private long turns;
+  private long movedNanos;
   private boolean leaving;
   private boolean closed;
 
@@ -240,15 +243,27 @@ public final class ReplyHold {
     if (closed) {
       read.refuse.run();
     } else {
+      if (waiting.isEmpty()) {
+        movedNanos = read.sinceNanos;
+        turns = share.turns();
+      }
       waiting.add(read);
       startWaiting();
     }
   }
 
-  /** Refuses reads that have waited for room this long, or longer if no value of theirs is known to be large. */
+  /**
+   * Refuses reads whose queue has stood still for this long, or for longer if no value of theirs is known to be large.
+   * A queue that moves is only slow, and each read in it gets its turn.
+   */
   public void refuseAfter(long millis) {
     long now = nanos.getAsLong();
-    while (!waiting.isEmpty() && now - waiting.peek().sinceNanos >= millis * 1_000_000 * waiting.peek().timeouts) {
+    if (share.turns() != turns) {
+      turns = share.turns();
+      movedNanos = now;
+    }
+    while (!waiting.isEmpty() && Math.min(now - waiting.peek().sinceNanos, now - movedNanos) >= millis * 1_000_000
+        * waiting.peek().timeouts) {
       waiting.poll().refuse.run();
     }
     if (waiting.isEmpty()) {
@@ -279,6 +294,7 @@ public final class ReplyHold {
         return;
       }
       expectedBytes += bytes;
+      movedNanos = nanos.getAsLong();
       waiting.poll().start.run();
     }
   }

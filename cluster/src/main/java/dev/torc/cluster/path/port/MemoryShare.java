@@ -11,6 +11,9 @@ public interface MemoryShare {
 
   boolean isAnyWaiting();
 
+  /** How often a share without memory has got its turn. They get it in the order of their arrival. */
+  long turns();
+
   long held();
 
   /**

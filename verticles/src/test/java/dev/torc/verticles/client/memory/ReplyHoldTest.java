@@ -101,6 +101,26 @@ class ReplyHoldTest {
   }
 
   @Test
+  void aReadIsNotRefusedWhileThoseBeforeItGetTheirTurns() {
+    others.become(LIMIT);
+    var before = Stream.generate(() -> budget.share(() -> {})).limit(5).toList();
+    before.forEach(share -> share.raise(LIMIT, false));
+    read("last");
+    var holder = others;
+    for (var next : before) {
+      holder.become(0);
+      holder = next;
+      nanos += HOUR_MILLIS * 1_000_000;
+      hold.refuseAfter(HOUR_MILLIS);
+    }
+    assertThat(events).isEmpty();
+
+    nanos += HOUR_MILLIS * 1_000_000;
+    hold.refuseAfter(HOUR_MILLIS);
+    assertThat(events).containsExactly("last is refused");
+  }
+
+  @Test
   void aReadThatFindsNoRoomInTimeIsRefusedAndWaitsForNothing() {
     others.become(LIMIT);
     read("first");
