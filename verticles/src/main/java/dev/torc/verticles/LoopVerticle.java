@@ -257,9 +257,7 @@ final class LoopVerticle extends VerticleBase {
           case TopologyRequest.Result.Made made -> JoinRequest.Answer.joined(made.state().orElseThrow());
           case TopologyRequest.Result.Refused refused -> JoinRequest.Answer.refused(refused.why());
           case TopologyRequest.Result.Recovered other -> throw new IllegalStateException("not asked for: " + other);
-          case TopologyRequest.Result.Unanswered none ->
-            JoinRequest.Answer.refused("too few members can be reached to decide on it"
-                + node.shared().councilTrouble().map(trouble -> "; " + trouble).orElse(""));
+          case TopologyRequest.Result.Unanswered none -> JoinRequest.Answer.undecided(node.shared().councilTrouble());
         }));
   }
 

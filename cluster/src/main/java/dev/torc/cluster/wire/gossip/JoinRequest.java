@@ -29,11 +29,21 @@ public record JoinRequest(String cluster, Member newcomer, String replaced, bool
    * @param state all members and the topology, if it is one
    */
   public record Answer(Optional<String> refusal, Optional<GossipMessage.State> state) {
-    /** The answer of a member that is in doubt. */
+    /** The answer of a member that is in doubt, or whose council is late. The new node asks again. */
     public static final Answer LATER = refused("the member has just started, and reaches no other one yet; try again");
 
     public static Answer refused(String why) {
       return new Answer(Optional.of(why), Optional.empty());
+    }
+
+    /**
+     * The council has not decided in time. If it can vote, it is only late: an earlier new node may still be starting.
+     *
+     * @param councilTrouble why it cannot vote
+     */
+    public static Answer undecided(Optional<String> councilTrouble) {
+      return councilTrouble.map(trouble -> refused("too few members can be reached to decide on it; " + trouble))
+          .orElse(LATER);
     }
 
     public static Answer joined(GossipMessage.State state) {

@@ -342,7 +342,8 @@ class StartTest {
     answer(1, PEER);
     round();
 
-    assertThat(perform(start.onJoinAnswer(SELF.id(), Optional.of(JoinRequest.Answer.LATER), new Moment(0, 0))))
+    assertThat(perform(
+        start.onJoinAnswer(SELF.id(), Optional.of(JoinRequest.Answer.undecided(Optional.empty())), new Moment(0, 0))))
         .containsExactly("Wait", "WAITING");
   }
 
