@@ -81,7 +81,6 @@ final class UpCommand extends Subcommand {
 
   private Map<String, String> flags = Map.of();
   private Login login = Login.NONE;
-  private MemorySettings memory;
 
   UpCommand(NodeLauncher launcher, Map<String, String> environment) {
     this.launcher = launcher;
@@ -90,9 +89,9 @@ final class UpCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    checkSettings();
+    var checked = checkSettings();
     var layout = ClusterLayout.of(data, nodes, basePort).inZones(zones);
-    var nodeLauncher = launcher.with(nodeFlags()).with(memory.dividedAmong(layout.homes().size()));
+    var nodeLauncher = launcher.with(nodeFlags(), checked).with(checked.memory().dividedAmong(layout.homes().size()));
     PrintWriter out = out();
     var cluster = new LocalCluster(layout, out);
     var patience = new Patience();
@@ -121,13 +120,12 @@ final class UpCommand extends Subcommand {
   }
 
   /** Refuses a wrong value before any node starts. */
-  private void checkSettings() {
+  private NodeConfig checkSettings() {
     var warnings = new LinkedHashSet<String>();
     flags = SetFlags.of(settings, warnings::add);
     var sources = new ConfigSources(flags, environment, Optional.ofNullable(config), warnings::add);
     var checked = NodeConfig.from(sources);
     var bind = checked.bind();
-    memory = checked.memory();
     login = new Login("", Optional.ofNullable(environment.get(LoginOptions.VARIABLE))
         .or(() -> AccessSettings.password(sources.settings())).orElse(""));
     warnings.forEach(warning -> err().println("torc: " + warning));
@@ -136,6 +134,7 @@ final class UpCommand extends Subcommand {
           + " for nodes that share a machine (" + ProgramName.with("server")
           + " runs one on an address of its own)");
     }
+    return checked;
   }
 
   private String ending(LocalCluster cluster, ClusterLayout layout) {

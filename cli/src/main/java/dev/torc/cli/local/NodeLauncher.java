@@ -1,5 +1,6 @@
 package dev.torc.cli.local;
 
+import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.memory.MemoryPlan;
 import dev.torc.verticles.config.memory.MemorySettings;
 import java.io.File;
@@ -19,8 +20,14 @@ import java.util.stream.Stream;
  * @param java the Java command with its options
  * @param program -jar torc.jar, or a class path and a class
  * @param extra flags for every node; the keys of --set begin with torc.
+ * @param assignsSources whether each node connects to its peers from an address of its own, for a {@link Partition}
  */
-public record NodeLauncher(List<String> java, List<String> program, List<String> extra) {
+public record NodeLauncher(List<String> java, List<String> program, List<String> extra, boolean assignsSources) {
+  private static final List<String> LOOPBACK = List.of("127.0.0.1", "localhost");
+
+  public NodeLauncher(List<String> java, List<String> program, List<String> extra) {
+    this(java, program, extra, false);
+  }
 
   /**
    * Uses the same Java and program as this process. The property torc.jvm.options names a file of Java options, and
@@ -49,8 +56,16 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
         : List.of("-cp", classPath, main.getName()), List.of());
   }
 
-  public NodeLauncher with(List<String> flags) {
-    return new NodeLauncher(java, program, flags);
+  /**
+   * On Linux every address 127.x.y.z belongs to this machine, so each node can connect from its own. That works only if
+   * all peers are on the loopback interface.
+   *
+   * @param config what the flags, their file and the environment give together
+   */
+  public NodeLauncher with(List<String> flags, NodeConfig config) {
+    return new NodeLauncher(java, program, flags, System.getProperty("os.name").equals("Linux")
+        && LOOPBACK.contains(config.bind()) && config.announceHost().stream().allMatch(LOOPBACK::contains)
+        && config.peer().source().isEmpty());
   }
 
   /** The options of the plan come first, so that those of jvm.options and TORC_JAVA_OPTS take precedence. */
@@ -58,11 +73,12 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
     var sized = new ArrayList<>(java);
     sized.addAll((int) java.stream().takeWhile(word -> !word.startsWith("-") && !word.startsWith("@")).count(),
         plan.javaOptions());
-    return new NodeLauncher(sized, program, extra).and("--set").and(MemorySettings.KEY + "=" + plan.bytes());
+    return new NodeLauncher(sized, program, extra, assignsSources).and("--set")
+        .and(MemorySettings.KEY + "=" + plan.bytes());
   }
 
   NodeLauncher and(String flag) {
-    return new NodeLauncher(java, program, Stream.concat(extra.stream(), Stream.of(flag)).toList());
+    return new NodeLauncher(java, program, Stream.concat(extra.stream(), Stream.of(flag)).toList(), assignsSources);
   }
 
   List<String> commandLine(NodeHome home, ClusterLayout layout) {
@@ -81,7 +97,7 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
     if (!isSet("cluster.expect")) {
       line.addAll(List.of("--expect", Integer.toString(layout.nodes())));
     }
-    if (hasSourceOfItsOwn() && !isSet("peer.source")) {
+    if (assignsSources) {
       line.addAll(List.of("--set", Partition.SOURCE_SETTING + Partition.source(home, layout)));
     }
     line.addAll(extra);
@@ -90,15 +106,6 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
 
   private boolean isSet(String key) {
     return extra.stream().anyMatch(flag -> flag.startsWith("torc." + key + "="));
-  }
-
-  /**
-   * Whether the node can connect to its peers from its own address. On Linux every address 127.x.y.z belongs to this
-   * machine, so each node can have one. This works only if the nodes listen on the default address.
-   */
-  private boolean hasSourceOfItsOwn() {
-    return System.getProperty("os.name").equals("Linux") && !extra.contains("--config")
-        && !isSet("bind") && !isSet("announce.host");
   }
 
   /** Starts a node in its own session, so that neither Ctrl-C nor a closed terminal stops it. */

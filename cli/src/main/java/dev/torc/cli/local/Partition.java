@@ -43,7 +43,7 @@ public record Partition(ClusterLayout layout) {
     layout.homes().stream().filter(home -> home.isRunning() && !home.runsWith(SOURCE_SETTING + source(home, layout)))
         .findFirst().ifPresent(home -> {
           throw new StartException(home.name() + " has no source address of its own. Stop it, and start it again with "
-              + ProgramName.with("up") + ", without --config and bind (Linux only)");
+              + ProgramName.with("up") + ", without bind, announce.host and peer.source (Linux only)");
         });
     nft(rules(minority));
     try {

@@ -2,13 +2,20 @@ package dev.torc.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.config.file.ConfigSources;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NodeHomeTest {
 
@@ -53,21 +60,29 @@ class NodeHomeTest {
   void aNodesCommandLineNamesWhatMakesItItself() {
     var layout = new ClusterLayout(Path.of("/d"), 2, 7001);
     var launcher = new NodeLauncher(List.of("java", "-Xmx1g"), List.of("-jar", "torc.jar"), List.of())
-        .with(List.of("--set", "torc.weight=2"));
+        .with(List.of("--set", "torc.weight=2"), config(Optional.empty()));
     assertThat(launcher.commandLine(layout.homes().get(1), layout)).containsExactly("java", "-Xmx1g", "-jar",
         "torc.jar",
         "server", "--name", "n2", "--port", "7002", "--data", "/d/n2", "--seeds", "127.0.0.1:7001,127.0.0.1:7002",
         "--expect", "2", "--set", "peer.source=127.27.89.2", "--set", "torc.weight=2");
   }
 
-  @Test
-  void aNodeThatListensElsewhereConnectsFromWhereverTheSystemChooses() {
+  @ParameterizedTest
+  @EnabledOnOs(OS.LINUX)
+  @CsvSource({"weight = 2, true", "bind = localhost, true", "bind = 0.0.0.0, false", "announce.host = here, false",
+      "peer.source = 127.0.0.9, false"})
+  void aNodeOnTheLoopbackInterfaceGetsItsOwnSourceAlsoWithAFile(String setting, boolean gets, @TempDir Path home)
+      throws IOException {
+    var file = Files.writeString(home.resolve("torc.conf"), "torc." + setting);
     var layout = new ClusterLayout(Path.of("/d"), 2, 7001);
-    var launcher = new NodeLauncher(List.of("java"), List.of("-jar", "torc.jar"), List.of());
-    for (var flags : List.of(List.of("--set", "torc.bind=0.0.0.0"), List.of("--set", "torc.announce.host=here"),
-        List.of("--config", "torc.conf"))) {
-      assertThat(String.join(" ", launcher.with(flags).commandLine(layout.homes().getFirst(), layout)))
-          .doesNotContain("peer.source");
-    }
+    var launcher = new NodeLauncher(List.of("java"), List.of("-jar", "torc.jar"), List.of())
+        .with(List.of("--config", file.toString()), config(Optional.of(file)));
+
+    assertThat(launcher.commandLine(layout.homes().getFirst(), layout).contains("peer.source=127.27.89.1"))
+        .isEqualTo(gets);
+  }
+
+  private static NodeConfig config(Optional<Path> file) {
+    return NodeConfig.from(new ConfigSources(Map.of(), Map.of(), file, warning -> {}));
   }
 }
