@@ -14,7 +14,6 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
-import java.util.List;
 import java.util.regex.Pattern;
 
 /** Carts and orders over HTTP. */
@@ -45,7 +44,7 @@ public final class Shop extends VerticleBase {
   public Future<?> start() {
     torc = TorcClient.create(vertx, address, options);
     // One replica is enough, so a customer can shop on each side of a partition.
-    carts = torc.keys(Codec.json(Cart.class)).resolvingWith(Cart::union).startingWith(Cart.EMPTY).at(Consistency.ONE);
+    carts = torc.keys(Codec.json(Cart.class)).resolvingWith(Cart::merge).startingWith(Cart.EMPTY).at(Consistency.ONE);
     server = vertx.createHttpServer().requestHandler(this::serve);
     return server.listen(port, "127.0.0.1");
   }
@@ -67,13 +66,19 @@ public final class Shop extends VerticleBase {
     if (isPost && path.group(1).equals("orders")) {
       answer = order(key);
     } else if (isPost && item != null) {
-      answer = carts.update(key, cart -> cart.with(item));
+      answer = carts.update(key, cart -> cart.with(item)).map(Shop::shown);
+    } else if (request.method().equals(HttpMethod.DELETE) && item != null) {
+      answer = carts.update(key, cart -> cart.without(item)).map(Shop::shown);
     } else {
-      answer = carts.value(key).map(cart -> cart.orElse(Cart.EMPTY));
+      answer = carts.value(key).map(cart -> shown(cart.orElse(Cart.EMPTY)));
     }
     answer.onComplete(
         body -> request.response().putHeader("Content-Type", "application/json").end(Json.encode(body)),
         failure -> request.response().setStatusCode(status(failure)).end(failure.getMessage()));
+  }
+
+  private static JsonObject shown(Cart cart) {
+    return JsonObject.of("items", cart.items());
   }
 
   /** The deletion covers only what was ordered. An item that was added meanwhile keeps its cart. */
@@ -82,7 +87,7 @@ public final class Shop extends VerticleBase {
     return agreed.get(key).compose(found -> torc.send("INCR", "orders").compose(number -> {
       var cart = found.value().orElse(Cart.EMPTY);
       return agreed.set("order:" + number.asLong(), cart).compose(stored -> agreed.delete(key, found.context()))
-          .map(JsonObject.of("order", number.asLong(), "items", List.copyOf(cart.items())));
+          .map(JsonObject.of("order", number.asLong(), "items", cart.items()));
     }));
   }
 

@@ -2,6 +2,8 @@ package example.shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.torc.client.Codec;
+import dev.torc.client.Consistency;
 import dev.torc.client.TorcOptions;
 import dev.torc.junit.TorcCluster;
 import java.net.URI;
@@ -19,18 +21,20 @@ class ShopTest {
   private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
   @Test
-  void aCartThatWasFilledOnBothSidesOfAPartitionHasAllItems() throws Exception {
+  void aCartThatWasChangedOnBothSidesOfAPartitionHasAllChanges() throws Exception {
     var east = shopBeside(1);
     var west = shopBeside(3);
+    CLUSTER.client().keys(Codec.json(Cart.class)).at(Consistency.ALL).set("cart:7", Cart.EMPTY.with("tea")).await();
 
     CLUSTER.node(3).cutOff();
-    assertEquals("{\"items\":[\"milk\"]}", post(east, "/carts/7/milk"));
-    assertEquals("{\"items\":[\"bread\"]}", post(west, "/carts/7/bread"));
+    assertEquals("{\"items\":[\"milk\",\"tea\"]}", send("POST", east, "/carts/7/milk"));
+    assertEquals("{\"items\":[]}", send("DELETE", west, "/carts/7/tea"));
+    assertEquals("{\"items\":[\"bread\"]}", send("POST", west, "/carts/7/bread"));
     CLUSTER.node(3).reconnect();
 
-    // The two nodes that are left are a quorum, and each has one of the writes.
+    // The two nodes that are left are a quorum, and each has the writes of one side.
     CLUSTER.node(2).kill();
-    assertEquals("{\"order\":1,\"items\":[\"bread\",\"milk\"]}", post(west, "/orders/7"));
+    assertEquals("{\"order\":1,\"items\":[\"bread\",\"milk\"]}", send("POST", west, "/orders/7"));
   }
 
   /** A shop that reaches only this node, as if the partition separated it from the others too. */
@@ -41,9 +45,9 @@ class ShopTest {
     return shop;
   }
 
-  private String post(Shop shop, String path) throws Exception {
+  private String send(String method, Shop shop, String path) throws Exception {
     var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + shop.port() + path))
-        .POST(HttpRequest.BodyPublishers.noBody()).build();
+        .method(method, HttpRequest.BodyPublishers.noBody()).build();
     return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
   }
 }

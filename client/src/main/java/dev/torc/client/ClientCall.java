@@ -4,6 +4,7 @@ import io.vertx.core.Promise;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** One request of a user, through all its attempts. Its creator fills it, and then only the event loop uses it. */
 final class ClientCall {
@@ -33,8 +34,10 @@ final class ClientCall {
     EXCLUSIVE
   }
 
-  final byte[][] words;
-  final Safety safety;
+  byte[][] words;
+  Safety safety;
+  /** The words of a write that names no level, and stores given values; null for other calls. */
+  Function<DefaultLevel, byte[][]> wordsAtDefault;
   final int slot;
   final long timeoutNanos;
   final Promise<TorcReply> result = NodeSocket.promise();
@@ -86,6 +89,17 @@ final class ClientCall {
     this.lane = safety == Safety.READ || safety == Safety.IDEMPOTENT ? Lane.PLAIN : Lane.ORDERED;
   }
 
+  /**
+   * A write that is certainly ordered needs no UNTIL, so its repetition does not wait. An id without UNTIL orders the
+   * write also if the level has changed meanwhile. Once an attempt may have been applied, the words stay the same.
+   */
+  void follow(DefaultLevel level) {
+    if (wordsAtDefault != null && doubts == 0) {
+      words = wordsAtDefault.apply(level);
+      safety = level == DefaultLevel.STRONG ? Safety.EXACTLY_ONCE : Safety.IDEMPOTENT;
+    }
+  }
+
   long argumentBytes() {
     long sum = bytesOf(words);
     for (int i = 0; i < before.size(); i++) {
@@ -111,6 +125,9 @@ final class ClientCall {
   /** The error if the call ends now, without a reply. */
   TorcException failure(String why, Throwable cause) {
     var message = cause == null ? why : why + "; the last error: " + cause.getMessage();
+    if (message.contains("level sloppy")) {
+      message += ". A replica that reaches no other node serves only the level ONE: use at(Consistency.ONE)";
+    }
     return safety != Safety.READ && doubts + underWay > 0
         ? new TorcException.Uncertain("the write may be applied: " + message, cause)
         : new TorcException.Unavailable(message, cause);

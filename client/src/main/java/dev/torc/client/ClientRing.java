@@ -59,6 +59,7 @@ final class ClientRing {
   /** That of the first node that has answered; null before. */
   private String dataCenter;
   private boolean isMinorityView;
+  private DefaultLevel defaultLevel = DefaultLevel.BY_KEY;
 
   ClientRing(ClusterAddress cluster, Function<Host, KnownNode> newNode) {
     this.cluster = cluster;
@@ -91,6 +92,10 @@ final class ClientRing {
 
   List<KnownNode> nodes() {
     return nodes;
+  }
+
+  DefaultLevel defaultLevel() {
+    return defaultLevel;
   }
 
   // ---- the choice of a node
@@ -177,6 +182,7 @@ final class ClientRing {
     source.onAnswer(answer, askedNanos, System.nanoTime());
     dataCenter = dataCenter == null ? answer.field("data-center").asText() : dataCenter;
     identity = identity.after(answer);
+    defaultLevel = DefaultLevel.of(answer);
     if (!answer.field("nodes").isNil() && !cluster.options().isSeedsOnly) {
       follow(answer.field("nodes").asList(), answer.field("slots").asList());
     }

@@ -162,6 +162,7 @@ final class CommandSender {
 
   private ClientCall call(TorcCommand command, byte[][] words, Traits traits, Duration wait) {
     var call = new ClientCall(words, key(command, traits), safety(command, traits), timeout(command).plus(wait));
+    call.wordsAtDefault = call.safety == Safety.IDEMPOTENT ? level -> words : null;
     if (!wait.isZero()) {
       call.lane = Lane.EXCLUSIVE;
       call.blocks = true;

@@ -386,6 +386,7 @@ final class Dispatcher implements KnownNode.Owner {
   }
 
   private void send(ClientCall call, ClientRing.Choice choice, long nowNanos) {
+    call.follow(ring.defaultLevel());
     boolean mayHedge = call.safety == Safety.READ && call.lane != Lane.EXCLUSIVE && call.underWay == 0;
     call.wakeNanos = nowNanos + (mayHedge ? choice.node().lateNanos() : call.timeoutNanos);
     call.node = choice.node();

@@ -30,6 +30,11 @@ import java.util.function.UnaryOperator;
  * return one with other terms, which may serve a single request.
  *
  * <p>
+ * Without a level, {@link #set}, {@link #delete(String)} and a {@link #value} without a resolver have that of Redis's
+ * commands, by default {@code STRONG}. The methods with siblings or contexts have that of the {@code KV.*} commands, by
+ * default {@code SLOPPY}.
+ *
+ * <p>
  * Below the level {@code STRONG}, the client repeats a write whose outcome it does not know. So the value may be stored
  * twice.
  *
@@ -112,7 +117,7 @@ public final class TorcKeys<V> {
     return with(it -> it.timeout = TorcOptions.checked("timeout", timeout));
   }
 
-  /** Written values expire after this time. Otherwise an update keeps the expiry, and other writes remove it. */
+  /** Written values expire after this time. Otherwise updates and swaps keep the expiry, and other writes remove it. */
   public TorcKeys<V> expiringAfter(Duration timeToLive) {
     if (timeToLive.toMillis() < 1) {
       throw new IllegalArgumentException("timeToLive = " + timeToLive + " is not allowed; allowed: 1 ms and more");
@@ -159,7 +164,7 @@ public final class TorcKeys<V> {
     return submit(call(readWords(key), Safety.READ)).map(this::versioned);
   }
 
-  /** The {@linkplain Versioned#value value} alone. Without a resolver and a level, this is a plain {@code GET}. */
+  /** The {@linkplain Versioned#value value} alone. Without a resolver and a level, this is Redis's {@code GET}. */
   public Future<Optional<V>> value(String key) {
     boolean isPlain = terms.resolver == null && terms.read == null && terms.maxStale == null;
     var words = isPlain ? new byte[][] {GET, TorcCommand.word(key)} : readWords(key);
@@ -226,9 +231,13 @@ public final class TorcKeys<V> {
 
   /** Stores a value in place of all that the node holds. Without a level, this is Redis's {@code SET}. */
   public Future<Void> set(String key, V value) {
-    return encoded(value, bytes -> terms.write == null
-        ? write(key, Safety.IDEMPOTENT, expiring(terms.timeToLive, SET, key, bytes))
-        : writeAtLevel(key, expiring(terms.timeToLive, "KV.SET", key, bytes))).mapEmpty();
+    return encoded(value, bytes -> {
+      if (terms.write != null) {
+        return writeAtLevel(key, expiring(terms.timeToLive, "KV.SET", key, bytes));
+      }
+      var words = TorcCommand.words(expiring(terms.timeToLive, SET, key, bytes));
+      return writeAtDefault(key, level -> words);
+    }).mapEmpty();
   }
 
   /** Sets many keys, each by itself. The future does not fail: each key has its own result. */
@@ -252,9 +261,22 @@ public final class TorcKeys<V> {
         bytes -> writeAtLevel(key, expiring(timeToLive, "KV.SET", key, bytes, "CONTEXT", context.text())));
   }
 
-  /** Deletes all that the node holds of a key. This is {@code KV.DEL}, whose default level is {@code SLOPPY}. */
+  /** Deletes all that the node holds of a key. Without a level, it has that of {@link #set}. */
   public Future<Void> delete(String key) {
-    return writeAtLevel(key, new Object[] {"KV.DEL", key}).mapEmpty();
+    Object[] plain = {"KV.DEL", key};
+    if (terms.write != null) {
+      return writeAtLevel(key, plain).mapEmpty();
+    }
+    return writeAtDefault(key, level -> switch (level) {
+      case FORMER -> TorcCommand.words(plain);
+      case BY_KEY -> TorcCommand.words("KV.DEL", key, "AUTO");
+      case STRONG -> TorcCommand.words("KV.DEL", key, "LEVEL", "STRONG");
+    }).recover(failure -> lacksAuto(failure) ? writeAtLevel(key, plain) : Future.failedFuture(failure)).mapEmpty();
+  }
+
+  /** A user without the right to KV.RING learns only so that a node has an earlier format. */
+  private static boolean lacksAuto(Throwable failure) {
+    return failure instanceof TorcException.Rejected && failure.getMessage().equals("ERR syntax error");
   }
 
   /**
@@ -268,7 +290,7 @@ public final class TorcKeys<V> {
 
   /**
    * Stores a value if the key has not changed since the context was read. It is applied exactly once, and needs a
-   * majority of the replicas.
+   * majority of the replicas. The key keeps its expiry, unless {@link #expiringAfter} names one.
    *
    * @param context {@link CausalContext#NONE} if the key must have no value
    * @return whether the value was stored
@@ -278,14 +300,16 @@ public final class TorcKeys<V> {
   }
 
   private Future<Boolean> swap(String key, CausalContext context, V value, Duration timeToLive) {
-    return encoded(value,
-        bytes -> write(key, Safety.EXACTLY_ONCE, expiring(timeToLive, "KV.CAS", key, context.text(), bytes)))
+    return encoded(value, bytes -> write(key, call(TorcCommand.words(timeToLive == null
+        ? new Object[] {"KV.CAS", key, context.text(), bytes, "KEEPTTL"}
+        : expiring(timeToLive, "KV.CAS", key, context.text(), bytes)), Safety.EXACTLY_ONCE)))
         .map(reply -> reply.field("swapped").asLong() == 1);
   }
 
   /**
    * Reads a key, merges its siblings, and writes the changed value with the context of the read. Concurrent updates
-   * leave siblings, so it needs a resolver. At the level {@code STRONG}, this is {@link #updateAtomically}.
+   * leave siblings, so it needs a resolver. The default level needs two nodes, so a replica that is cut off alone needs
+   * {@link Consistency#ONE}. At the level {@code STRONG}, this is {@link #updateAtomically}.
    *
    * @param change gets null for a key without a value, unless {@link #startingWith} names one
    * @return the written value
@@ -367,13 +391,20 @@ public final class TorcKeys<V> {
   }
 
   private Future<TorcReply> writeAtLevel(String key, Object[] words) {
-    return write(key, Consistency.STRONG.equals(terms.write) ? Safety.EXACTLY_ONCE : Safety.IDEMPOTENT,
-        terms.write == null ? words : appended(words, "LEVEL", terms.write.toString()));
+    var all = terms.write == null ? words : appended(words, "LEVEL", terms.write.toString());
+    return write(key,
+        call(TorcCommand.words(all), Consistency.STRONG.equals(terms.write) ? Safety.EXACTLY_ONCE : Safety.IDEMPOTENT));
+  }
+
+  private Future<TorcReply> writeAtDefault(String key, Function<DefaultLevel, byte[][]> words) {
+    var call = call(words.apply(DefaultLevel.BY_KEY), Safety.IDEMPOTENT);
+    call.wordsAtDefault = words;
+    return write(key, call);
   }
 
   /** A node reports a change a moment after its reply. The client's next read must not wait for that. */
-  private Future<TorcReply> write(String key, Safety safety, Object[] words) {
-    var reply = submit(call(TorcCommand.words(words), safety));
+  private Future<TorcReply> write(String key, ClientCall call) {
+    var reply = submit(call);
     return dispatcher.cache.isOn() ? reply.andThen(ended -> dispatcher.cache.drop(key)) : reply;
   }
 

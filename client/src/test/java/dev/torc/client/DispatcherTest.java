@@ -161,6 +161,48 @@ class DispatcherTest {
     assertThat(repeated.words()).startsWith("KV.ONCE", lost.words().get(1), lost.words().get(2), "2", "UNTIL");
   }
 
+  @Test
+  void whereAllKeysAreOrderedADefaultWriteHasOnlyAnId() throws InterruptedException {
+    first.upgradeToSeventh(true);
+    var keys = clientOfOne(PATIENT).keys(Codec.text());
+    var set = keys.set("k", "v");
+    var lost = received.take();
+    lost.socket().close();
+    var repeated = received.take();
+    repeated.answer("+OK");
+    set.await();
+    keys.delete("k");
+
+    assertThat(repeated.words()).containsExactly("KV.ONCE", lost.words().get(1), lost.words().get(2), "2", "SET", "k",
+        "v");
+    assertThat(String.join(" ", received.take().words())).matches("KV.ONCE \\S+ \\d+ 1 KV.DEL k LEVEL STRONG");
+  }
+
+  @Test
+  void aWriteThatMayHaveBeenPlainKeepsItsWordsWhenTheDefaultChanges() throws InterruptedException {
+    first.upgradeToSeventh(false);
+    clientOfOne(PATIENT).keys(Codec.text()).delete("k");
+    var lost = received.take();
+    first.restartWith(first.ring.replace("ordered\r\n:0", "ordered\r\n:1"));
+
+    assertThat(List.of(lost, received.take())).map(it -> String.join(" ", it.words()))
+        .allMatch(words -> words.matches("KV.ONCE \\S+ \\d+ \\d UNTIL \\d+ KV.DEL k AUTO"));
+  }
+
+  @Test
+  void belowFormatSevenADeletionIsPlainAlsoIfTheRingIsHidden() throws InterruptedException {
+    first.upgrade();
+    clientOfOne(PATIENT).keys(Codec.text()).delete("k");
+    assertThat(String.join(" ", received.take().words())).matches("KV.ONCE \\S+ \\d+ 1 UNTIL \\d+ KV.DEL k");
+
+    second.ring = "-NOPERM no";
+    TorcClient.create(vertx, second.host(), PATIENT).keys(Codec.text()).delete("k");
+    var unknown = received.take();
+    unknown.answer("-ERR syntax error");
+    assertThat(unknown.words()).containsExactly("KV.DEL", "k", "AUTO");
+    assertThat(received.take().words()).containsExactly("KV.DEL", "k");
+  }
+
   /** The clock of a scripted node shows the same time in each answer. */
   private static long spanMillis(Received attempt) {
     return Long.parseLong(attempt.words().get(5)) - ScriptedNode.CLOCK_MILLIS;

@@ -75,6 +75,11 @@ final class ScriptedNode {
     ring = ring.replaceFirst("%2", "%3\r\n+format\r\n:5");
   }
 
+  /** @param isOrdered whether no level is named for any key */
+  void upgradeToSeventh(boolean isOrdered) {
+    ring = ring.replaceFirst("%2", "%4\r\n+format\r\n:7\r\n+ordered\r\n:" + (isOrdered ? 1 : 0));
+  }
+
   /** Another process takes the address. */
   void restartWith(String newRing) {
     ring = "-LOADING";

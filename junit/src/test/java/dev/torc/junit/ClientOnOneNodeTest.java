@@ -92,6 +92,17 @@ class ClientOnOneNodeTest {
   }
 
   @Test
+  void aSwapKeepsTheExpiryUnlessItNamesOne() {
+    texts.expiringAfter(HOUR).set("swapped", "1").await();
+    long end = torc.send("PEXPIRETIME", "swapped").await().asLong();
+
+    assertThat(texts.compareAndSwap("swapped", texts.get("swapped").await().context(), "2").await()).isTrue();
+    assertThat(torc.send("PEXPIRETIME", "swapped").await().asLong()).isEqualTo(end);
+    texts.expiringAfter(HOUR.plus(HOUR)).compareAndSwap("swapped", texts.get("swapped").await().context(), "3").await();
+    assertThat(texts.get("swapped").await().timeToLive().orElseThrow()).isGreaterThan(HOUR);
+  }
+
+  @Test
   void eachLevelReachesTheNode() {
     for (var level : List.of(Consistency.ONE, Consistency.ALL, Consistency.STRONG, Consistency.replicas(1))) {
       texts.at(level).set("level", level.toString()).await();

@@ -17,6 +17,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The client while nodes die, return, join and are cut off. */
 @Timeout(300)
@@ -153,6 +155,69 @@ class ClientOnThreeNodesTest {
     CLUSTER.node(3).reconnect();
 
     assertThat(here.at(Consistency.ALL).value("cart").await()).contains("basket bread milk");
+  }
+
+  /** The examples that make their own client or cluster are only compiled. */
+  @Test
+  void theExamplesOfTheManualRunAndItsCartDropsAnItemOnAnIsolatedNode(@TempDir Path directory) throws Exception {
+    var page = PageExamples.of(PageExamples.CLIENT_PAGE);
+    var examples = new PageExamples("""
+        public static void all(TorcClient torc) { %s }
+        public static void isolated(TorcClient torc) { %s }
+        static TorcKeys<Cart> carts(TorcClient torc) {
+          return torc.keys(Codec.json(Cart.class)).resolvingWith(Cart::merge);
+        }
+        public static void fill(TorcClient torc) {
+          carts(torc).at(Consistency.ALL).set("cart:9", Cart.EMPTY.with("tea")).await();
+        }
+        public static void add(TorcClient torc) { carts(torc).update("cart:9", cart -> cart.with("milk")).await(); }
+        public static Object items(TorcClient torc) {
+          return carts(torc).at(Consistency.ALL).value("cart:9").await().orElseThrow().items();
+        }""".formatted(page.stream().filter(it -> !it.contains("redis://") && !it.contains("TorcCluster"))
+        .collect(Collectors.joining()), page.stream().filter(it -> it.contains("offline")).findFirst().orElseThrow()),
+        directory);
+    var own = TorcClient.create(CLUSTER.vertx(), CLUSTER.address() + "/1", Waiting.PATIENT);
+    clients.add(own);
+    examples.run("all", own);
+
+    var majority = pinnedTo(1);
+    var alone = pinnedTo(3);
+    examples.run("fill", majority);
+    CLUSTER.node(3).cutOff();
+    examples.run("add", majority);
+    examples.run("isolated", alone);
+    assertThatThrownBy(alone.keys(Codec.text()).within(Duration.ofSeconds(1)).get("cart:9")::await)
+        .hasMessageEndingWith("use at(Consistency.ONE)");
+    CLUSTER.node(3).reconnect();
+
+    assertThat(examples.run("items", majority)).isEqualTo(List.of("bread", "milk"));
+  }
+
+  @Test
+  void aDeletionHasTheLevelOfSet() {
+    var torc = pinnedTo(3);
+    var texts = torc.keys(Codec.text());
+    var own = torc.connect().await();
+    assertThat(own.send("KV.RING").await().asMap().get("ordered").asLong()).isOne();
+    texts.set("login", "v").await();
+    texts.delete("login").await();
+    assertThat(texts.value("login").await()).isEmpty();
+    CLUSTER.node(3).cutOff();
+    assertNeedsAMajority(texts);
+
+    own.send("KV.POLICY", "SET", "loose:", "WRITE", "ONE").await();
+    try {
+      var later = pinnedTo(3).keys(Codec.text());
+      later.delete("loose:login").await();
+      assertNeedsAMajority(later);
+    } finally {
+      own.send("KV.POLICY", "DEL", "loose:").await();
+    }
+  }
+
+  private static void assertNeedsAMajority(TorcKeys<String> texts) {
+    assertThatThrownBy(texts.within(Duration.ofSeconds(1)).delete("login")::await)
+        .hasMessageContaining("NOREPLICAS").hasMessageNotContaining("sloppy");
   }
 
   @Test

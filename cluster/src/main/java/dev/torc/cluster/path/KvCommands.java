@@ -93,7 +93,8 @@ public final class KvCommands {
   }
 
   public void delete(KvCommand.Del del, ConnectionTerms by, Consumer<RespValue> reply) {
-    var terms = terms(del.key(), del.terms(), by);
+    var named = terms(del.key(), del.terms(), by);
+    var terms = del.isAuto() && requests.requirement(del.key(), by).isAuto() ? named.at(Level.STRONG) : named;
     write(by.key(del.key()), del.context(), terms, reply, after -> requests.send(
         requests.delete(del.key(), after, terms, by), by, reply,
         outcome -> KvReplies.deleted(by.key(del.key()), terms.level(), (Outcome.Written) outcome)));

@@ -46,6 +46,12 @@ public record Policy(Optional<Conflict> conflict, Optional<Level> read, Optional
 
   public boolean isEmpty() { return equals(NONE); }
 
+  /** Whether it leaves Redis's commands their default: it names no level or mode, and lets no increment merge. */
+  public boolean isAuto() {
+    return read.isEmpty() && write.isEmpty() && mode.orElse(Mode.NORMAL) == Mode.NORMAL
+        && conflict.orElse(Conflict.SIBLINGS) != Conflict.COUNTER;
+  }
+
   /** This policy, with the attributes of {@code shorter} where it sets none. */
   public Policy over(Policy shorter) {
     return new Policy(conflict.or(shorter::conflict), read.or(shorter::read), write.or(shorter::write),

@@ -49,6 +49,7 @@ public final class PolicyTable {
   private final Policy[] effective;
   private final EventClasses events;
   private final List<Level> levels;
+  private final boolean isAuto;
 
   /** @param entries sorted by prefix, without duplicates */
   private PolicyTable(List<PolicyEntry> entries) {
@@ -67,7 +68,11 @@ public final class PolicyTable {
     events = at(Bytes.EMPTY).flatMap(Policy::events).orElse(EventClasses.NONE);
     levels = Stream.of(effective).flatMap(it -> Stream.concat(it.read().stream(), it.write().stream())).distinct()
         .toList();
+    isAuto = Stream.of(effective).allMatch(Policy::isAuto);
   }
+
+  /** Whether the policy of each key {@linkplain Policy#isAuto is auto}. */
+  public boolean isAuto() { return isAuto; }
 
   public static PolicyTable of(Collection<PolicyEntry> entries) {
     return EMPTY.merge(entries);

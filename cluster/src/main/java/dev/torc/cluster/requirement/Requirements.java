@@ -63,8 +63,7 @@ public final class Requirements {
     var write = mode == Mode.STRONG ? Level.STRONG : policy.write().orElse(configured.write().level());
     int replicas = policy.replicas().orElse(0);
     var conflict = policy.conflict().orElse(Conflict.SIBLINGS);
-    boolean isAuto = configured.isAuto() && !isChosen && policy.read().isEmpty() && policy.write().isEmpty()
-        && mode == Mode.NORMAL && conflict != Conflict.COUNTER;
+    boolean isAuto = configured.isAuto() && !isChosen && policy.isAuto();
     return new Requirement(new Terms(chosen.read().orElse(read), replicas, 0),
         new Terms(chosen.write().orElse(write), replicas, 0), conflict, mode, isAuto);
   }
@@ -75,6 +74,11 @@ public final class Requirements {
   public boolean listsStrongly(ChosenLevels chosen) {
     return (configured.isAuto() && chosen.read().isEmpty() && chosen.write().isEmpty())
         || Level.STRONG.equals(chosen.read().orElse(configured.read().level()));
+  }
+
+  /** Whether each key {@linkplain Requirement#isAuto is auto} on a connection that names no level. */
+  public boolean isAutoForAllKeys() {
+    return configured.isAuto() && policies.get().isAuto();
   }
 
   /** N; 0 is the ring's. */

@@ -77,8 +77,12 @@ public sealed interface KvCommand extends Command {
         OfOneKey,
         Update {}
 
-  /** KV.DEL. */
-  record Del(Bytes key, Optional<Bytes> context, WriteTerms terms) implements OfOneKey, Update {}
+  /**
+   * KV.DEL.
+   *
+   * @param isAuto whether it has the level of SET: STRONG, unless the connection, a policy or the cluster names one
+   */
+  record Del(Bytes key, Optional<Bytes> context, WriteTerms terms, boolean isAuto) implements OfOneKey, Update {}
 
   /** KV.MGET: for each key the answer of KV.GET. {@code terms.after} is empty. */
   record MGet(List<Bytes> keys, ReadTerms terms) implements Read {}

@@ -102,7 +102,7 @@ public final class CommandRunner implements CommandHandler {
         config.cluster().crossSlot());
     this.view = node::view;
     this.waits = new WaitCommands(shell, requests, config.engine().fsync() == WriteSync.ALWAYS);
-    this.ring = new RingReplies(node::view, node::wallMillis);
+    this.ring = new RingReplies(node::view, node::wallMillis, requests.requirements());
     this.kv = new KvCommands(requests);
     this.explains = new ExplainCommand(shell, requests.requirements(), node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis(), node::wallMillis);

@@ -87,9 +87,10 @@ final class KvSpecs {
         + " | KEEPTTL] [TIMEOUT milliseconds]", -3, "write denyoom @string key:OW+update", KeyRange.ONE, SINCE, "O(1)",
         "Sets a key, or a field of a hash. With a context, it supersedes exactly what the context covers.",
         KvParsing::set);
-    group.row("KV.DEL key [CONTEXT context] [LEVEL level | W n] [TIMEOUT milliseconds]", -2,
+    group.row("KV.DEL key [CONTEXT context] [LEVEL level | W n | AUTO] [TIMEOUT milliseconds]", -2,
         "write fast @keyspace key:RM+delete",
-        KeyRange.ONE, SINCE, "O(1)", "Deletes a key. With a context, it deletes exactly what the context covers.",
+        KeyRange.ONE, SINCE, "O(1)",
+        "Deletes a key. With a context, it deletes exactly what the context covers. AUTO is the level of SET.",
         KvParsing::del);
     group.row("KV.CAS key context value [" + EXPIRIES + " | KEEPTTL]", -4, "write denyoom @string", KeyRange.ONE, SINCE,
         "O(1)", "Sets a key if nothing was written to it since its context was read.", SetParsing::kvCas);

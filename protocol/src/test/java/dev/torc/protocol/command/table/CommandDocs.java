@@ -68,6 +68,7 @@ final class CommandDocs {
       | `KV.RING` | `time`, `data-center` | the time by which this node judges `KV.ONCE`, in Unix milliseconds, and \
       its data centre |
       | | `cluster`, `format`, `name` | the id and the format of the cluster, and the name of this node |
+      | | `ordered` | 1 if this node orders Redis's commands on all keys, because no setting or policy names a level |
       | | `version` | If the client names the present one, `nodes` and `slots` are left out |
       | | `nodes` | An array of maps with `name`, `host`, `port`, `zone`, `data-center` and `state` (`up`, `starting`, \
       `stopping`, `suspect` or `down`). With TLS, `port` is one for TLS. After `KV.RING`, a connection sees all keys \

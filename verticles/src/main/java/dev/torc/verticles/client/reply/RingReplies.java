@@ -3,6 +3,7 @@ package dev.torc.verticles.client.reply;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Xxh3;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
 public final class RingReplies {
   private final Supplier<ClusterView> view;
   private final LongSupplier wallMillis;
+  private final Requirements requirements;
   // Each client asks every second, so the parts are built again only after a change.
   private ClusterView nodesView;
   private LocalEnd nodesEnd;
@@ -33,9 +35,10 @@ public final class RingReplies {
   private RespValue slots;
 
   /** @param wallMillis the confirmed time, by which the node judges the deadlines of KV.ONCE */
-  public RingReplies(Supplier<ClusterView> view, LongSupplier wallMillis) {
+  public RingReplies(Supplier<ClusterView> view, LongSupplier wallMillis, Requirements requirements) {
     this.view = view;
     this.wallMillis = wallMillis;
+    this.requirements = requirements;
   }
 
   /** @param known the version that the client has. If it is the present one, nodes and slots are left out */
@@ -49,7 +52,8 @@ public final class RingReplies {
     }
     var fields = new RespMap().put("time", wallMillis.getAsLong()).put("data-center", current.self().dataCenter())
         .put("version", RespValue.bulk(version)).put("cluster", Long.toHexString(current.ring().cluster()))
-        .put("name", current.self().name()).put("format", current.format());
+        .put("name", current.self().name()).put("format", current.format())
+        .put("ordered", requirements.isAutoForAllKeys() ? 1 : 0);
     if (!known.equals(version)) {
       slots = slots == null ? slots(current) : slots;
       fields.put("nodes", nodes).put("slots", slots);

@@ -110,7 +110,7 @@ class OnceCommandTest extends SharedNode {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"SET u v", "SETEX u 100 v", "MSET u v", "KV.SET u v LEVEL ONE", "KV.DEL u"})
+  @ValueSource(strings = {"SET u v", "SETEX u 100 v", "MSET u v", "KV.SET u v LEVEL ONE", "KV.DEL u", "KV.DEL u AUTO"})
   void aPlainWriteStaysPlainAndIsRefusedAfterItsTime(String write) {
     client.askAll("KV.LEVEL READ sloppy WRITE sloppy", "SET u before");
     long ordered = node.state().events().of(Effect.Event.STRONG);
@@ -131,6 +131,18 @@ class OnceCommandTest extends SharedNode {
 
     client.ask(once("a", 1, "UNTIL " + deadline + " " + write));
     assertThat(client.ask("GET strong:u")).isEqualTo("'later'");
+  }
+
+  @Test
+  void aDeletionWithAutoIsAppliedOnceUnlessItsPrefixNamesALevel() {
+    client.askAll("KV.POLICY SET loose: WRITE ONE", "SET auto v");
+    assertThat(client.ask(once("a", 2, "UNTIL " + deadline + " KV.DEL auto AUTO"))).contains("'level', 'strong'");
+    client.ask("SET auto later");
+
+    client.ask(once("a", 1, "UNTIL " + deadline + " KV.DEL auto AUTO"));
+    assertThat(client.ask("GET auto")).isEqualTo("'later'");
+    assertThat(client.ask(once("b", 1, "UNTIL " + deadline + " KV.DEL loose:u AUTO"))).contains("'level', 'one'");
+    assertThat(client.ask("KV.RING")).contains("'ordered', :0");
   }
 
   @ParameterizedTest

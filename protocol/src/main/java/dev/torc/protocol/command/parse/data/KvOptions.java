@@ -29,7 +29,9 @@ public final class KvOptions {
     AFTER,
     MAXSTALE,
     TIMEOUT,
-    FIELD
+    FIELD,
+    /** It has no value. */
+    AUTO
   }
 
   private final List<Option> allowed;
@@ -64,6 +66,8 @@ public final class KvOptions {
     return new WriteTerms(Optional.ofNullable(level), timeoutMillis);
   }
 
+  boolean isAuto() { return levelBy == Option.AUTO; }
+
   /** The value of CONTEXT or AFTER. */
   Optional<Bytes> context() {
     return Optional.ofNullable(context);
@@ -76,9 +80,10 @@ public final class KvOptions {
 
   private int take(List<Bytes> words, int at) {
     for (var option : allowed) {
-      if (Words.isOption(words, at, option.name())) {
-        take(option, words.get(at + 1));
-        return 2;
+      int length = option == Option.AUTO ? 1 : 2;
+      if (at + length <= words.size() && words.get(at).isWord(option.name())) {
+        take(option, words.get(at + length - 1));
+        return length;
       }
     }
     throw Words.syntax();
@@ -87,17 +92,22 @@ public final class KvOptions {
   private void take(Option option, Bytes word) {
     switch (option) {
       case LEVEL, R, W -> {
-        Words.refuseIf(levelBy != null && levelBy != option, Errors.SYNTAX);
-        levelBy = option;
+        chooseLevelBy(option);
         level = option == Option.LEVEL
             ? level(word, write)
             : new Level.Count((int) Words.between(option.name(), word, 1, MOST_REPLICAS));
       }
+      case AUTO -> chooseLevelBy(option);
       case CONTEXT, AFTER -> context = word;
       case FIELD -> field = word;
       case MAXSTALE -> maxStaleMillis = OptionalLong.of(Words.between("MAXSTALE", word, 0, MOST_STALE_MILLIS));
       case TIMEOUT -> timeoutMillis = OptionalLong.of(Words.between("TIMEOUT", word, 1, MOST_TIMEOUT_MILLIS));
     }
+  }
+
+  private void chooseLevelBy(Option option) {
+    Words.refuseIf(levelBy != null && levelBy != option, Errors.SYNTAX);
+    levelBy = option;
   }
 
   /** @param write whether ANY is allowed too */

@@ -39,8 +39,8 @@ public final class KvParsing {
   }
 
   public static Command del(List<Bytes> words) {
-    var options = KvOptions.read(words, 2, null, Option.CONTEXT, Option.LEVEL, Option.W, Option.TIMEOUT);
-    return new KvCommand.Del(words.get(1), options.context(), options.writeTerms());
+    var options = KvOptions.read(words, 2, null, Option.CONTEXT, Option.LEVEL, Option.W, Option.AUTO, Option.TIMEOUT);
+    return new KvCommand.Del(words.get(1), options.context(), options.writeTerms(), options.isAuto());
   }
 
   public static Command mGet(List<Bytes> words) {
