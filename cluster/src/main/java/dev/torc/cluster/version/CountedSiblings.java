@@ -59,7 +59,7 @@ final class CountedSiblings {
   private static long expirySetMillis(Sibling sibling) {
     return sibling.content().isCount()
         ? sibling.content().counter().expirySetMillis()
-        : Hlc.millis(sibling.dot().hlc());
+        : Hlc.millis(Math.max(sibling.dot().hlc(), sibling.expiryHlc()));
   }
 
   private Counter counter(Sibling sibling) {

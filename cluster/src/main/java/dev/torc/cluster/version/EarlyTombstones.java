@@ -31,7 +31,9 @@ public final class EarlyTombstones {
             && it.content().expiresAtMillis() != Content.NEVER && !it.content().isCount())
         .toList();
     return new StoredRecord(merged.version(), merged.siblings().stream()
-        .map(it -> values.stream().filter(value -> value.dot().equals(it.dot())).findFirst().orElse(it)).toList(),
+        .map(it -> values.stream().filter(value -> value.dot().equals(it.dot()) && value.expiryHlc() == it.expiryHlc())
+            .findFirst().orElse(it))
+        .toList(),
         merged.elements());
   }
 

@@ -46,10 +46,15 @@ public final class RecordHash {
     hash ^= SIBLINGS;
     var siblings = record.siblings();
     for (int i = 0; i < siblings.size(); i++) {
-      var dot = siblings.get(i).dot();
-      hash = Murmur3.mix(Murmur3.mix(hash ^ dot.actor()) ^ dot.hlc());
+      hash = with(hash, siblings.get(i));
     }
     return hash == NONE ? SIBLINGS : hash;
+  }
+
+  /** Adds the dot of a sibling to a hash, and the last change of its expiry. */
+  public static long with(long hash, Sibling sibling) {
+    long ofDot = with(with(hash, sibling.dot().actor()), sibling.dot().hlc());
+    return sibling.expiryHlc() == Sibling.AS_WRITTEN ? ofDot : with(ofDot, sibling.expiryHlc());
   }
 
   /** Adds 64 bits to a hash. */

@@ -67,7 +67,7 @@ public final class SegmentedValues {
     return write.context().isPresent() && isMarked(write.context().get());
   }
 
-  private static boolean isMarked(Context context) {
+  public static boolean isMarked(Context context) {
     return context.dot().equals(MARK);
   }
 

@@ -6,15 +6,29 @@ package dev.torc.cluster.version;
  * @param rank decides which sibling of a key is the latest. A plain write has the HLC of its dot, and a value of a
  *   batch inherits the rank of the value that it replaces. For a field of a hash it is the place in the order of
  *   creation. For another element it is the time of the last {@link Purge} that has spared it
+ * @param expiryHlc of the batch that has last changed the expiry of this value, or {@link #AS_WRITTEN}. From format 7
+ *   on
  */
-public record Sibling(Dot dot, Content content, long rank) {
+public record Sibling(Dot dot, Content content, long rank, long expiryHlc) {
+  /** The value has the expiry of its own write. */
+  public static final long AS_WRITTEN = 0;
+
+  public Sibling(Dot dot, Content content, long rank) {
+    this(dot, content, rank, AS_WRITTEN);
+  }
+
   public Sibling(Dot dot, Content content) {
     this(dot, content, dot.hlc());
   }
 
   /** The same write with another content. */
   public Sibling with(Content other) {
-    return new Sibling(dot, other, rank);
+    return new Sibling(dot, other, rank, expiryHlc);
+  }
+
+  /** Whether a reader with this version knows the present expiry. */
+  public boolean isExpiryKnownTo(VersionVector version) {
+    return expiryHlc == AS_WRITTEN || expiryHlc <= version.hlcOf(Dot.BATCHES);
   }
 
   /** Compares ranks. At equal ranks a plain write follows a batch, because {@link Dot#BATCHES} is the least actor. */
@@ -36,7 +50,8 @@ public record Sibling(Dot dot, Content content, long rank) {
   /** The dot comes first, because it nearly always decides. The compiler's own method begins with the content. */
   @Override
   public boolean equals(Object other) {
-    return other instanceof Sibling that && dot.equals(that.dot) && rank == that.rank && content.equals(that.content);
+    return other instanceof Sibling that && dot.equals(that.dot) && rank == that.rank
+        && expiryHlc == that.expiryHlc && content.equals(that.content);
   }
 
   @Override

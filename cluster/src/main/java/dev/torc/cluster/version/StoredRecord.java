@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * These are dotted version vectors (Preguiça, Baquero, Almeida, Fonte, Gonçalves, 2010). The dots are explicit here,
  * because HLC readings have gaps.
  *
- * @param version covers the dots of all siblings
+ * @param version covers the dots of all siblings, and of the batches that have changed their expiries
  * @param siblings sorted by dot, no dot twice
  * @param elements of a collection: those that a request concerns, sorted by id. They travel with the record of their
  *   key, and a store keeps each of them as a record of its own
@@ -35,7 +35,8 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     }
     for (int i = 0; i < siblings.size(); i++) {
       var dot = siblings.get(i).dot();
-      if (!version.covers(dot) || i > 0 && siblings.get(i - 1).dot().compareTo(dot) >= 0) {
+      if (!version.covers(dot) || !siblings.get(i).isExpiryKnownTo(version)
+          || i > 0 && siblings.get(i - 1).dot().compareTo(dot) >= 0) {
         throw new IllegalArgumentException("a sibling is out of order or not covered by the version");
       }
     }
@@ -103,15 +104,14 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return visible(0);
   }
 
-  /** This record, which has one sibling, with another rank. */
+  /** This record with one rank for all siblings. Their dots then decide which is the latest. */
   public StoredRecord withRank(long rank) {
-    if (siblings.size() != 1) {
-      throw new IllegalStateException("a rank for " + siblings.size() + " siblings");
+    var ranked = new Sibling[siblings.size()];
+    for (int i = 0; i < ranked.length; i++) {
+      var it = siblings.get(i);
+      ranked[i] = new Sibling(it.dot(), it.content(), rank, it.expiryHlc());
     }
-    var only = siblings.getFirst();
-    return only.rank() == rank
-        ? this
-        : new StoredRecord(version, List.of(new Sibling(only.dot(), only.content(), rank)), elements);
+    return new StoredRecord(version, List.of(ranked), elements);
   }
 
   /** The latest sibling if it is a value that has not expired. */
@@ -642,10 +642,14 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   }
 
   /**
-   * Both replicas have the write. If one of them has replaced the expired value with a tombstone, both get the
-   * tombstone. If a {@link Purge} has spared the value at one of them, both get its rank.
+   * Both replicas have the write. The later change of its expiry wins, also against the tombstone of an earlier expiry.
+   * Otherwise, if one of them has replaced the expired value with a tombstone, both get the tombstone. If a
+   * {@link Purge} has spared the value at one of them, both get its rank.
    */
   private static Sibling sameWrite(Sibling one, Sibling other) {
+    if (one.expiryHlc() != other.expiryHlc()) {
+      return one.expiryHlc() > other.expiryHlc() ? one : other;
+    }
     var mine = other.rank() > one.rank() ? other : one;
     var theirs = other.rank() > one.rank() ? one : other;
     if (mine.content().collection() != CollectionState.NOTHING && theirs.content().isTombstone()

@@ -11,6 +11,7 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.workload.CommandWorkload;
+import dev.torc.cluster.sim.workload.ExpiryWorkload;
 import dev.torc.cluster.sim.workload.JudgedWorkload;
 import dev.torc.cluster.sim.workload.MergedWorkloads;
 import dev.torc.cluster.sim.workload.StringClients;
@@ -67,6 +68,12 @@ public final class Simulation {
   public static Result run(long seed, Mutant mutant, boolean tracing, boolean moves) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), mutant, moves);
     return run(cluster, List.of(), plan(cluster).entries());
+  }
+
+  /** As a run with clients of strings, beside clients that change their expiry. */
+  public static Map<Invariant, String> runExpiries(long seed, Mutant mutant) {
+    var cluster = new SimCluster(new SimKernel(seed, false), SimConfig.of(seed), mutant, false);
+    return run(cluster, List.of(new ExpiryWorkload(cluster)), plan(cluster).entries()).broken();
   }
 
   private static FaultPlan plan(SimCluster cluster) {

@@ -17,6 +17,7 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.KeptValues;
 import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -305,6 +306,20 @@ public abstract class ReplicaStoreContract extends LookContract {
 
   private long lentActor(ReplicaStore store, long loan) {
     return ((StoreAnswer.LentActor) one(store, take(loan))).actor();
+  }
+
+  @Test
+  void aSweptValueReturnsWithALaterExpiryAndIsSweptThen() {
+    var store = store();
+    var written = ((StoreAnswer.Stored) one(store, expiring("a", NOW.wallMillis() + 10))).record();
+    assertThat(store.sweepExpired(10, NOW.plus(1_000))).isOne();
+    one(store, new StoreStep.Commit(key("a"), KeptValues.expiring(written, NOW.wallMillis() + 60_000,
+        written.version().greatestHlc() + 1, NOW.wallMillis())));
+
+    store.sweepExpired(10, NOW.plus(59_000));
+    assertThat(((StoreAnswer.Held) one(store, fetch("a"))).record().hasValue()).isTrue();
+    store.sweepExpired(10, NOW.plus(61_000));
+    assertThat(((StoreAnswer.Held) one(store, fetch("a"))).record().hasValue()).isFalse();
   }
 
   @Test

@@ -46,6 +46,20 @@ public final class RecordGenerator {
     return random.nextInt(3) == 0 ? record.collapseExpired(WALL) : record;
   }
 
+  /** Batches have changed the expiry of some values. One change of a value always has the same expiry. */
+  public StoredRecord recordWithExpiryChanges() {
+    var record = record();
+    long batches = record.version().hlcOf(Dot.BATCHES);
+    var changed = new StoredRecord(record.version(), record.siblings().stream().map(it -> {
+      long hlc = random.nextLong(batches + 1);
+      var content = content(it.dot());
+      return hlc == Sibling.AS_WRITTEN || content.isTombstone()
+          ? it
+          : new Sibling(it.dot(), content.withExpiry(hlc % 3 * (WALL - hlc), 0), it.rank(), hlc);
+    }).toList());
+    return random.nextInt(3) == 0 ? changed.collapseExpired(WALL) : changed;
+  }
+
   /** Every third dot has a value that expired at {@link #WALL}, and every fifth a tombstone. */
   private static Content content(Dot dot) {
     long number = dot.actor() * READINGS + dot.hlc();

@@ -282,6 +282,16 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public void putExpiry(KeyName key, Root root) {
+    inner.putExpiry(key, root);
+  }
+
+  @Override
+  public void copySiblings(KeyName from, KeyName to) {
+    inner.copySiblings(from, to);
+  }
+
+  @Override
   public boolean hasGuessed() {
     return inner.hasGuessed();
   }

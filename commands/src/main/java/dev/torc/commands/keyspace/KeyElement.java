@@ -12,8 +12,13 @@ import dev.torc.protocol.collection.StoredScore;
  * @param order of a member of a sorted set: its score. Of a field: the number of its creation. Otherwise empty
  * @param payload of a field or an item; otherwise empty
  * @param expiresAtMillis of a field; {@link Root#NEVER} if it does not expire
+ * @param keepsValue whether this is a write that only changes the expiry of a field. It supersedes no sibling
  */
-public record KeyElement(Bytes name, Bytes order, Payload payload, long expiresAtMillis) {
+public record KeyElement(Bytes name, Bytes order, Payload payload, long expiresAtMillis, boolean keepsValue) {
+  public KeyElement(Bytes name, Bytes order, Payload payload, long expiresAtMillis) {
+    this(name, order, payload, expiresAtMillis, false);
+  }
+
   public static KeyElement member(Bytes name) {
     return new KeyElement(name, Bytes.EMPTY, Bytes.EMPTY, Root.NEVER);
   }
@@ -31,8 +36,9 @@ public record KeyElement(Bytes name, Bytes order, Payload payload, long expiresA
     return new ScoredMember(name, order.size() == 0 ? 1 : StoredScore.read(order));
   }
 
+  /** The write that gives this field another expiry. */
   public KeyElement expiringAt(long millis) {
-    return new KeyElement(name, order, payload, millis);
+    return new KeyElement(name, order, payload, millis, true);
   }
 
   /** A large value is read by each call. */

@@ -70,6 +70,18 @@ public interface Keyspace {
   /** Keeps the elements of the key. */
   void put(KeyName key, Root root);
 
+  /**
+   * As {@link #put}, for a key that exists and gets no new value. So it supersedes no sibling.
+   *
+   * @param root the key's own, with another expiry
+   */
+  default void putExpiry(KeyName key, Root root) {
+    put(key, root);
+  }
+
+  /** A string has just been copied. The copy also gets the siblings that commands do not see. */
+  default void copySiblings(KeyName from, KeyName to) {}
+
   /** Removes the key with its elements. */
   void remove(KeyName key);
 

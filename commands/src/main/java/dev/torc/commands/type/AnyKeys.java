@@ -98,7 +98,7 @@ public record AnyKeys(CommandRun run) {
     if (run.hasPassed(millis)) {
       run.delete(key);
     } else if (millis != Root.NEVER || root.expiresAtMillis() != Root.NEVER) {
-      run.keyspace().put(key, root.expiringAt(millis));
+      run.keyspace().putExpiry(key, root.expiringAt(millis));
       run.emit(millis == Root.NEVER ? "persist" : "expire", key);
     }
   }
@@ -153,6 +153,7 @@ public record AnyKeys(CommandRun run) {
   private void duplicate(KeyName from, Root root, KeyName to) {
     if (root.type().isString()) {
       createAnew(to, run.anyString(from, Optional.of(root)).all(), root.expiresAtMillis());
+      run.keyspace().copySiblings(from, to);
     } else {
       var source = run.collection(from, Optional.of(root), root.type());
       run.checkElements(source.count());

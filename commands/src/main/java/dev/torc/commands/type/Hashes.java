@@ -206,11 +206,14 @@ public record Hashes(CommandRun run) {
       return RespValue.ZERO;
     }
     boolean keeps = set.expiry() instanceof Expiry.KeepTtl;
-    set.fields().forEach(it -> hash.putField(it.name(), it.value(), keeps ? expiryOf(hash, it.name()) : Root.NEVER));
-    hash.emit("hset");
     long millis = run.expiresAtMillis(set.expiry(), Root.NEVER);
-    if (millis != Root.NEVER) {
+    long stored = run.hasPassed(millis) ? Root.NEVER : millis;
+    set.fields().forEach(it -> hash.putField(it.name(), it.value(), keeps ? expiryOf(hash, it.name()) : stored));
+    hash.emit("hset");
+    if (run.hasPassed(millis)) {
       expire(hash, names, millis, ExpireRule.ANY, hash.inBulk().inMemory());
+    } else if (millis != Root.NEVER) {
+      hash.emit("hexpire");
     }
     return RespValue.ONE;
   }

@@ -102,6 +102,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** The numbers of the killed programs. Null unless the request runs aside, because only such a one can be killed. */
   BitSet killed;
   long readyMillis;
+  /** As {@link Round.Setting#keepsDots}. */
+  Predicate<Key> keepsDots = key -> false;
   private boolean callsScripts;
   private boolean hasSpilled;
   private final Deque<KeyName> latest = new ArrayDeque<>(0);
@@ -260,6 +262,24 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public void put(KeyName key, Root root) {
     state(key).put(root);
+  }
+
+  @Override
+  public void putExpiry(KeyName key, Root root) {
+    state(key).putExpiry(root);
+  }
+
+  @Override
+  public void copySiblings(KeyName from, KeyName to) {
+    var others = state(from).otherValues();
+    if (!others.isEmpty()) {
+      state(to).addBehind(others);
+    }
+  }
+
+  @Override
+  public boolean keepsDots(Key key) {
+    return keepsDots.test(key);
   }
 
   @Override

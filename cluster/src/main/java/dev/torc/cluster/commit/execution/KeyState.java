@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.execution;
 
 import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.Hlc;
@@ -10,6 +11,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.KeptValues;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.Sibling;
@@ -164,6 +166,9 @@ final class KeyState {
     Bytes read(KeyCopy copy, Bytes id, Sibling omitted);
 
     ValueBlocks blocks();
+
+    /** Whether the values of the key keep their dots if their expiry changes. */
+    boolean keepsDots(Key key);
   }
 
   /** A value that is read only if a command asks for its bytes. It is not kept. */
@@ -256,7 +261,7 @@ final class KeyState {
     }
     var content = shown.get().content();
     if (!content.isCollection()) {
-      return content.isTombstone()
+      return content.isTombstone() || hasExpiredBesideValue(content)
           ? Optional.empty()
           : Optional.of(Root.string(payload(KeyCopy.OWN, shown.get()), content.expiresAtMillis()));
     }
@@ -268,6 +273,16 @@ final class KeyState {
         : Optional.empty();
   }
 
+  /** A command would delete the expired key with all its siblings. The sweep replaces only the expired ones. */
+  private boolean hasExpiredBesideValue(Content shown) {
+    return shown.isExpired(nowMillis) && !head.record.hasCounts()
+        && head.record.siblings().stream().anyMatch(this::isLiveString);
+  }
+
+  private boolean isLiveString(Sibling sibling) {
+    return sibling.content().isLive(nowMillis) && !sibling.content().isCollection();
+  }
+
   /** @param id of the element that has the sibling, or {@link KeyCopy#OWN} */
   Payload payload(Bytes id, Sibling sibling) {
     return Outlines.isOmitted(sibling) ? new Unread(this, id, sibling) : sibling.content().payload();
@@ -276,8 +291,13 @@ final class KeyState {
   /** As {@link #record}, with all values. */
   StoredRecord wholeRecord() {
     var record = record();
-    return new StoredRecord(record.version(),
-        record.siblings().stream().map(it -> it.with(it.content().with(payload(KeyCopy.OWN, it).bytes()))).toList());
+    return record.siblings().stream().noneMatch(Outlines::isOmitted)
+        ? record
+        : new StoredRecord(record.version(), record.siblings().stream().map(it -> whole(KeyCopy.OWN, it)).toList());
+  }
+
+  private Sibling whole(Bytes id, Sibling sibling) {
+    return Outlines.isOmitted(sibling) ? sibling.with(sibling.content().with(payload(id, sibling).bytes())) : sibling;
   }
 
   boolean hasExpired() {
@@ -331,6 +351,40 @@ final class KeyState {
       var created = Content.of(new CollectionState(root.type(), head.deleted, VersionVector.EMPTY, 0, origin));
       replace(root.expiresAtMillis() == Root.NEVER ? created : created.withExpiry(root.expiresAtMillis(), nowMillis));
     }
+  }
+
+  /** As {@link Keyspace#putExpiry}. Concurrent collections are one value, and so are counts. */
+  void putExpiry(Root root) {
+    if (!root.type().isString() || head.record.hasCounts()) {
+      put(root);
+      return;
+    }
+    var record = KeptValues.expiring(wholeRecord(), root.expiresAtMillis(), tick(), nowMillis);
+    keep(log.keepsDots(copy.key) ? record : KeptValues.restamped(record.version(), record.ranked(), this::tick));
+  }
+
+  /** The live strings that are not shown, the latest last. They say nothing of this key's elements or counts. */
+  List<Sibling> otherValues() {
+    if (head.record.siblings().size() < 2 || record().hasCounts()) {
+      return List.of();
+    }
+    var shown = head.record.shown().orElseThrow().dot();
+    return head.record.ranked().stream().filter(it -> isLiveString(it) && !it.dot().equals(shown))
+        .map(it -> it.with(Content.of(payload(KeyCopy.OWN, it).bytes(), it.content().expiresAtMillis()))).toList();
+  }
+
+  /** Gives the value that was just written these older siblings. */
+  void addBehind(List<Sibling> others) {
+    var shown = record().siblings().getFirst();
+    var siblings = new ArrayList<>(others);
+    siblings.add(shown);
+    keep(KeptValues.restamped(head.record.version(), siblings, this::tick).withRank(shown.rank()));
+  }
+
+  /** Writes a record of the key that leaves its elements as they are. */
+  private void keep(StoredRecord record) {
+    long bytes = head.bytes + record.valueBytes() - (isWritten() ? head.record.valueBytes() : 0);
+    change(new Head(record, head.deleted, head.summary, lastHlc, false, head.first, head.layer, bytes));
   }
 
   /** Supersedes all values, and deletes all elements. */
@@ -409,15 +463,17 @@ final class KeyState {
   }
 
   private void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> given, long actor) {
-    var now = withValue(given);
     var layer = head.layer;
     var earlier = layer.changes.get(id);
-    var base = earlier != null
-        ? earlier.before
-        : isCleared() ? StoredRecord.EMPTY : Outlines.of(before.get(), Outlines.SMALL_BYTES);
-    var dot = new Dot(actor, tick());
-    var record = new StoredRecord(base.seenVersion(copy.deleted).merge(superseded).with(dot),
-        List.of(sibling(dot, now)));
+    var present = earlier != null ? earlier.record : isCleared() ? StoredRecord.EMPTY : before.get();
+    var base = earlier != null ? earlier.before : Outlines.of(present, Outlines.SMALL_BYTES);
+    var seen = base.seenVersion(copy.deleted).merge(superseded);
+    var record = keepingValues(id, present, given);
+    var now = record != null ? view(id, record) : withValue(given);
+    if (record == null) {
+      var dot = new Dot(actor, tick());
+      record = new StoredRecord(seen.with(dot), List.of(sibling(dot, now)));
+    }
     var change = new Change(base, earlier != null ? earlier.old : view(id, base).map(KeyElement::position), record, now,
         log.epoch());
     layer.set(id, change);
@@ -425,7 +481,35 @@ final class KeyState {
     log.onWritten(0, earlier == null ? 1 : 0);
     var summary = head.summary.changing(id, earlier != null ? earlier.record : base, record, head.deleted);
     long bytes = head.bytes + change.bytes(id) - (earlier == null ? 0 : earlier.bytes(id));
-    change(new Head(head.record, head.deleted, summary, dot.hlc(), true, head.first, layer, bytes));
+    change(new Head(head.record, head.deleted, summary, lastHlc, true, head.first, layer, bytes));
+  }
+
+  /**
+   * The record of a field that gets another expiry, or that has expired while an older sibling has not. Null for any
+   * other write, which supersedes all siblings.
+   */
+  private StoredRecord keepingValues(Bytes id, StoredRecord present, Optional<KeyElement> given) {
+    if (given.isPresent() ? !given.get().keepsValue() : !hasExpiredBesideValue(id, present)) {
+      return null;
+    }
+    var kept = present.siblings().stream().filter(it -> !Purge.hasDeleted(copy.deleted, it))
+        .filter(it -> !it.content().isHidden(copy.deleted) && !it.content().isExpired(nowMillis))
+        .map(it -> whole(id, it)).toList();
+    var record = new StoredRecord(present.seenVersion(copy.deleted), kept);
+    if (given.isEmpty()) {
+      return record.seen(new Dot(Dot.BATCHES, tick()));
+    }
+    record = KeptValues.expiring(record, given.get().expiresAtMillis(), tick(), nowMillis);
+    return log.keepsDots(copy.key) ? record : KeptValues.restamped(record.version(), record.siblings(), this::tick);
+  }
+
+  private boolean hasExpiredBesideValue(Bytes id, StoredRecord field) {
+    if (field.siblings().size() < 2 || copy.origin == KeyCopy.Origin.MERGED) {
+      return false;
+    }
+    var element = new Element(id, field);
+    return element.live(copy.deleted, 0).filter(it -> it.content().isExpired(nowMillis)).isPresent()
+        && element.live(copy.deleted, nowMillis).isPresent();
   }
 
   private static Optional<KeyElement> withValue(Optional<KeyElement> given) {
@@ -439,15 +523,18 @@ final class KeyState {
     var layer = head.layer;
     var earlier = layer.changes.get(id);
     var before = earlier != null ? earlier.record : copied.get();
-    var dot = new Dot(Dot.BATCHES, tick());
-    var seen = earlier != null ? before.version() : before.seenVersion(copy.deleted);
-    var record = new StoredRecord(seen.merge(superseded).with(dot), List.of(sibling(dot, withValue(now))));
+    var record = keepingValues(id, before, now);
+    if (record == null) {
+      var dot = new Dot(Dot.BATCHES, tick());
+      var seen = earlier != null ? before.version() : before.seenVersion(copy.deleted);
+      record = new StoredRecord(seen.merge(superseded).with(dot), List.of(sibling(dot, withValue(now))));
+    }
     if (layer.spilled == null) {
       layer.spilled = new SpilledElements(spool);
       log.add(() -> layer.spilled = null);
     }
     layer.spilled.add(new Element(id, record));
-    change(new Head(head.record, head.deleted, head.summary.changing(id, before, record, head.deleted), dot.hlc(), true,
+    change(new Head(head.record, head.deleted, head.summary.changing(id, before, record, head.deleted), lastHlc, true,
         head.first, layer, head.bytes));
   }
 
@@ -559,8 +646,7 @@ final class KeyState {
       return new Change(written.before, Optional.empty(), written.record, written.now, log.epoch());
     }
     var value = new Element(staying.id, staying.before).live(copy.deleted, 0).orElseThrow();
-    var whole = value.with(value.content().with(payload(staying.id, value).bytes()));
-    var record = Purge.sparing(whole, staying.before.seenVersion(copy.deleted), firstHlc);
+    var record = Purge.sparing(whole(staying.id, value), staying.before.seenVersion(copy.deleted), firstHlc);
     return new Change(Outlines.of(staying.before, Outlines.SMALL_BYTES), Optional.empty(), record,
         view(staying.id, record), log.epoch());
   }
@@ -595,7 +681,7 @@ final class KeyState {
 
   /**
    * The new value inherits the rank of the one that it replaces. So a plain write that is on its way is not hidden: it
-   * follows the batch.
+   * follows the batch. Values that keep their dots keep their ranks.
    *
    * @param rankLagMillis an older rank is raised, so that an old hint does not override later commands
    */
@@ -604,8 +690,8 @@ final class KeyState {
     if (!isWritten()) {
       return new KeyResult(copy, StoredRecord.EMPTY, head.summary, KeyResult.Elements.KEPT);
     }
-    long inherited = copy.root.inheritedRank();
-    var record = record().withRank(Math.max(inherited, Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis))));
+    long rank = Math.max(copy.root.inheritedRank(), Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis)));
+    var record = record().siblings().getFirst().dot().hlc() < firstHlc ? record() : record().withRank(rank);
     if (published != null) {
       return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
     }

@@ -37,7 +37,8 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
     var held = state.record().latestLive(nowMillis).map(Sibling::content);
     boolean isExpected = work.expected().isEmpty()
         || (held.filter(it -> it.isCollection() && !it.hasSegments()).isEmpty()
-            && holdsExactly(SegmentedValues.unmarked(work.expected().get()), state.record(), nowMillis));
+            && holdsExactly(SegmentedValues.unmarked(work.expected().get()), state.record(), nowMillis)
+            && knowsExpiry(work.expected().get(), state.record(), nowMillis));
     if (work.content().isEmpty() || !isExpected) {
       return new RecordReply(false, held.isPresent(), whole(key, state.wholeRecord(), keyspace, nowMillis))
           .encoded();
@@ -58,6 +59,16 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
         ? record.siblings().stream().noneMatch(sibling -> sibling.content().isLive(nowMillis))
         : expected.isCoveredBy(record.version())
             && record.siblings().stream().allMatch(sibling -> expected.covers(sibling.dot()));
+  }
+
+  /**
+   * A swap fails after a change of the expiry, as a transaction with WATCH does. A plain write over segments does not.
+   * It comes here without the mark that the context of a swap has.
+   */
+  private static boolean knowsExpiry(Context expected, StoredRecord record, long nowMillis) {
+    boolean isPlainWrite = SegmentedValues.areIn(record, nowMillis) && !SegmentedValues.isMarked(expected);
+    return expected.isNothing() || isPlainWrite
+        || record.siblings().stream().allMatch(sibling -> sibling.isExpiryKnownTo(expected.version()));
   }
 
   private static StoredRecord whole(Key key, StoredRecord record, BatchKeyspace keyspace, long nowMillis) {

@@ -91,8 +91,15 @@ public final class Round<J> {
    * @param leastHlc all dots are above it
    * @param rankLagMillis how far the rank of a value may be behind its dot
    * @param isLocal whether the own store is asked for a key. The executor's thread calls it
+   * @param keepsDots whether the values of a key keep their dots if their expiry changes. The same thread calls it
    */
-  public record Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal) {}
+  public record Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal,
+      Predicate<Key> keepsDots) {
+    /** For a cluster of the present format, without counters that merge. */
+    public Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal) {
+      this(nowMillis, leastHlc, rankLagMillis, isLocal, key -> true);
+    }
+  }
 
   private final List<Job<J>> jobs;
   private final Setting setting;
@@ -170,6 +177,7 @@ public final class Round<J> {
     var reads = new StoreReads(store, isOver);
     var keyspace = new BatchKeyspace(reads, nowMillis, setting.leastHlc, 0);
     keyspace.killed = killed;
+    keyspace.keepsDots = setting.keepsDots;
     long bytes = 0;
     while (done.size() < jobs.size()
         && (done.isEmpty() || (overlong.isEmpty() && bytes < ENOUGH_BYTES && !isOver.getAsBoolean()))) {

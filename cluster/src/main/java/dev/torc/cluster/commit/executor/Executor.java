@@ -21,7 +21,9 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -394,16 +396,21 @@ public final class Executor {
     return ranMillis + (round == null ? 0 : context.now().steadyMillis() - roundBegunMillis);
   }
 
-  /** A plain write that is within its time outranks a batch that has not seen it, whatever the clocks say. */
+  /**
+   * A plain write that is within its time outranks a batch that has not seen it, whatever the clocks say. The expiry of
+   * a counter needs a dot of its own, because a concurrent increment supersedes the value that it has seen.
+   */
   private Round.Setting setting(EventContext context) {
     var ring = context.ring();
     var self = context.self();
     var requirements = context.requirements();
     var stale = retries.behind();
     var now = context.now();
+    boolean mayKeepDots = context.format() > Format.SIXTH;
     return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
         context.config().timeoutMillis() + context.config().maxSkewMillis(),
-        key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now));
+        key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now),
+        key -> mayKeepDots && !requirements.of(key.bytes(), ChosenLevels.NONE).counts());
   }
 
   private static boolean hasAny(Set<Key> set, List<Key> keys) {

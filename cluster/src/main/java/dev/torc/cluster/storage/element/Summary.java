@@ -31,8 +31,8 @@ public record Summary(long count, long checksum, long nextExpiryMillis) {
   }
 
   /**
-   * What an element adds to the checksum: a hash of its id and of the dots of the values that readers see. It is 0 if
-   * and only if the element is not live.
+   * What an element adds to the checksum: a hash of its id, and of the dots and changed expiries of the values that
+   * readers see. It is 0 if and only if the element is not live.
    *
    * @param deleted as the root says it
    */
@@ -43,7 +43,7 @@ public record Summary(long count, long checksum, long nextExpiryMillis) {
       var sibling = siblings.get(i);
       if (sibling.isSeen(deleted, 0)) {
         long before = hash == 0 ? Key.hash(id) : hash;
-        hash = RecordHash.with(RecordHash.with(before, sibling.dot().actor()), sibling.dot().hlc());
+        hash = RecordHash.with(before, sibling);
         hash = hash == 0 ? 1 : hash;
       }
     }

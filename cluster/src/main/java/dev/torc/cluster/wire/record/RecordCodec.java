@@ -28,6 +28,10 @@ import java.util.List;
  *
  *         | 2 record count(elements) { id, length first, record } …   with elements; only between nodes
  *
+ *         | 3 vector count(siblings) { sibling change } …    from format 7 on, if a batch has changed an expiry
+ *
+ * change  = 0 if there was none; else 1 + the vector's hlc of batches - the hlc of that batch
+ *
  * vector  = count { actor (8) hlc (8) } …            actors ascending
  *
  * sibling = flags (1) index of the actor in the vector [hlc (8)] [expiry ms] [state] [counter] [value, length first]
@@ -49,6 +53,7 @@ import java.util.List;
 public final class RecordCodec {
   private static final int FORMAT = 1;
   private static final int WITH_ELEMENTS = 2;
+  private static final int WITH_EXPIRY_CHANGES = 3;
   private static final int TOMBSTONE = 1;
   private static final int EXPIRES = 2;
   private static final int OLDER = 4;
@@ -97,11 +102,27 @@ public final class RecordCodec {
   }
 
   private static void writeOne(StoredRecord record, ByteWriter out) {
-    writeVersion(record.version(), out.u8(FORMAT));
+    var version = record.version();
+    boolean hasChanges = hasExpiryChanges(record);
+    writeVersion(version, out.u8(hasChanges ? WITH_EXPIRY_CHANGES : FORMAT));
     out.varint(record.siblings().size());
     for (int i = 0; i < record.siblings().size(); i++) {
-      writeSibling(record.siblings().get(i), record.version(), out);
+      var sibling = record.siblings().get(i);
+      writeSibling(sibling, version, out);
+      if (hasChanges) {
+        out.varint(
+            sibling.expiryHlc() == Sibling.AS_WRITTEN ? 0 : 1 + version.hlcOf(Dot.BATCHES) - sibling.expiryHlc());
+      }
     }
+  }
+
+  private static boolean hasExpiryChanges(StoredRecord record) {
+    for (int i = 0; i < record.siblings().size(); i++) {
+      if (record.siblings().get(i).expiryHlc() != Sibling.AS_WRITTEN) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public static StoredRecord read(ByteReader in) {
@@ -142,14 +163,18 @@ public final class RecordCodec {
 
   private static StoredRecord readOne(ByteReader in) {
     int format = in.u8();
-    if (format != FORMAT) {
+    if (format != FORMAT && format != WITH_EXPIRY_CHANGES) {
       throw new MalformedException("a record of format " + format);
     }
     var version = readVersion(in);
     int count = in.count(2);
-    var siblings = count == 1 ? List.of(readSibling(version, in)) : new ArrayList<Sibling>(count);
+    boolean hasChanges = format == WITH_EXPIRY_CHANGES;
+    var siblings = count == 1 ? List.of(readSibling(version, hasChanges, in)) : new ArrayList<Sibling>(count);
     while (siblings.size() < count) {
-      siblings.add(readSibling(version, in));
+      siblings.add(readSibling(version, hasChanges, in));
+    }
+    if (hasChanges && siblings.stream().allMatch(it -> it.expiryHlc() == Sibling.AS_WRITTEN)) {
+      throw new MalformedException("a record of format " + format + " without a change of an expiry");
     }
     try {
       return version.size() == 0 && count == 0 ? StoredRecord.EMPTY : new StoredRecord(version, siblings);
@@ -212,7 +237,7 @@ public final class RecordCodec {
     }
   }
 
-  private static Sibling readSibling(VersionVector version, ByteReader in) {
+  private static Sibling readSibling(VersionVector version, boolean hasChange, ByteReader in) {
     int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER | HAS_RANK
         | (in.format() > Format.FOURTH ? OMITTED : 0));
     var dot = (flags & UNLISTED) != 0 ? readUnlisted(flags, version, in) : readListed(flags, version, in);
@@ -221,7 +246,16 @@ public final class RecordCodec {
     if ((flags & HAS_RANK) != 0 && zigzag == 0) {
       throw new MalformedException("a rank that is the sibling's hlc");
     }
-    return new Sibling(dot, content, dot.hlc() - (zigzag >>> 1 ^ -(zigzag & 1)));
+    return new Sibling(dot, content, dot.hlc() - (zigzag >>> 1 ^ -(zigzag & 1)),
+        hasChange ? readExpiryHlc(version, in) : Sibling.AS_WRITTEN);
+  }
+
+  private static long readExpiryHlc(VersionVector version, ByteReader in) {
+    long change = in.varint();
+    if (change < 0 || change > version.hlcOf(Dot.BATCHES)) {
+      throw new MalformedException("a change of an expiry outside the version vector");
+    }
+    return change == 0 ? Sibling.AS_WRITTEN : 1 + version.hlcOf(Dot.BATCHES) - change;
   }
 
   private static Dot readListed(int flags, VersionVector version, ByteReader in) {

@@ -87,19 +87,31 @@ public final class CausalOracle {
     return applied.get(write);
   }
 
-  /** A batch is committed. Its write has seen everything that its record covers. */
+  /**
+   * A batch is committed. Its writes have seen everything that its record covers. If it keeps the dots of values, it
+   * has only changed their expiry.
+   */
   void onCommitted(Key key, StoredRecord writes) {
     if (!follows(key) || writes.isEmpty()) {
       return;
     }
     var history = of(key);
-    var written = writes.siblings().getFirst();
-    history.covered(writes.version()).stream().forEach(i -> violations.check(history.dot(i).hlc() < written.dot().hlc(),
-        Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " after " + history.dot(i)));
-    int number = history.addStrong(written, writes.version());
-    violations.check(history.isInChain(number), Invariant.DOTS_FOLLOW_THEIR_PAST,
-        () -> written.dot() + " is below an earlier batch");
-    onApplied(WriteNumbers.of(written.content()), written.dot());
+    var past = history.covered(writes.version());
+    var written = writes.siblings().stream().filter(it -> !history.has(it.dot())).toList();
+    var first = written.isEmpty()
+        ? new Dot(Dot.BATCHES, writes.version().hlcOf(Dot.BATCHES))
+        : written.getFirst().dot();
+    past.stream().forEach(i -> violations.check(history.dot(i).hlc() < first.hlc(), Invariant.DOTS_FOLLOW_THEIR_PAST,
+        () -> first + " after " + history.dot(i)));
+    violations.check(history.followsAllBatches(past), Invariant.DOTS_FOLLOW_THEIR_PAST,
+        () -> first + " is below an earlier batch");
+    if (written.isEmpty()) {
+      history.addExpiry(first, past, writes.siblings());
+    }
+    for (var sibling : written) {
+      history.addStrong(sibling, past);
+      onApplied(WriteNumbers.of(sibling.content()), sibling.dot());
+    }
   }
 
   public void onStep(int node, StoreStep.OnKey step, StoreAnswer answer, StoredRecord now) {

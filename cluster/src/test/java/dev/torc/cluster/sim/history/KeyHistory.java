@@ -27,6 +27,8 @@ public final class KeyHistory {
   private final TreeMap<Dot, Integer> numbers = new TreeMap<>();
   /** The writes of batches, with their ranks. */
   private final TreeMap<Integer, Long> strong = new TreeMap<>();
+  /** The batches that have only changed the expiry, with the siblings as they have left them. */
+  private final TreeMap<Integer, List<Sibling>> expiries = new TreeMap<>();
   private boolean latestOnly;
   private final BitSet[] seen;
   private final BitSet[] onDisk;
@@ -116,10 +118,15 @@ public final class KeyHistory {
   }
 
   /** Records the write of a committed batch. */
-  int addStrong(Sibling written, VersionVector version) {
-    int number = add(written.dot(), covered(version));
-    strong.put(number, written.rank());
-    return number;
+  void addStrong(Sibling written, BitSet past) {
+    strong.put(add(written.dot(), past), written.rank());
+  }
+
+  /** Records a batch without a new value. It is no sibling, and supersedes none. */
+  void addExpiry(Dot dot, BitSet past, List<Sibling> siblings) {
+    int number = add(dot, past);
+    strong.put(number, dot.hlc());
+    expiries.put(number, siblings);
   }
 
   /** The dot that a batch has stored, for that of one of its requests. A later request may have written the key too. */
@@ -127,10 +134,9 @@ public final class KeyHistory {
     return strong.keySet().stream().map(dots::get).filter(it -> it.hlc() >= dot.hlc()).findFirst();
   }
 
-  /** Whether, for each other strong write, one of the two has seen the other. */
-  boolean isInChain(int number) {
-    return strong.keySet().stream().allMatch(
-        other -> other == number || reaped.get(other) || pasts.get(number).get(other) || pasts.get(other).get(number));
+  /** Whether a new batch with this past has seen all earlier ones. */
+  boolean followsAllBatches(BitSet past) {
+    return strong.keySet().stream().allMatch(other -> reaped.get(other) || past.get(other));
   }
 
   /** The number of the write, or -1 if no node created the dot. */
@@ -185,11 +191,15 @@ public final class KeyHistory {
     return covered;
   }
 
-  /** The writes of a set that no other write of the set had seen. */
+  /** The values and deletions of a set that no other one of the set had seen. */
   BitSet visible(BitSet set) {
     var visible = (BitSet) set.clone();
     for (int i = set.nextSetBit(0); i >= 0; i = set.nextSetBit(i + 1)) {
-      visible.andNot(pasts.get(i));
+      if (expiries.containsKey(i)) {
+        visible.clear(i);
+      } else {
+        visible.andNot(pasts.get(i));
+      }
     }
     return visible;
   }
@@ -223,6 +233,22 @@ public final class KeyHistory {
     var judged = without(held, reapedTombstones);
     violations.check(isWithin(judged, visible) && isWithin(judged, mayHold), Invariant.NOTHING_SUPERSEDED_RETURNS,
         () -> holder + " still holds " + names(judged, mayHold) + " in " + record);
+    record.siblings().forEach(sibling -> checkExpiry(holder, sibling, known, violations));
+  }
+
+  /** A read within a later batch may find a change that is never stored. */
+  private void checkExpiry(String holder, Sibling held, BitSet known, Violations violations) {
+    if (expiries.isEmpty()) {
+      return;
+    }
+    expiries.descendingMap().entrySet().stream().filter(it -> known.get(it.getKey()))
+        .flatMap(it -> it.getValue().stream()).filter(it -> it.dot().equals(held.dot())).findFirst()
+        .ifPresent(last -> violations.check(held.expiryHlc() > last.expiryHlc() || hasExpiryOf(held, last),
+            Invariant.LAST_EXPIRY_HOLDS, () -> holder + " holds " + held + " after " + last));
+  }
+
+  private static boolean hasExpiryOf(Sibling held, Sibling last) {
+    return held.content().expiresAtMillis() == last.content().expiresAtMillis();
   }
 
   private Sibling ranked(int number) {

@@ -15,6 +15,8 @@ public enum Invariant {
   NO_SIBLING_LOST,
   /** A write that another one superseded is not among the siblings of a replica that has seen both. */
   NOTHING_SUPERSEDED_RETURNS,
+  /** A sibling has the expiry of the last change that has seen it, if its replica has seen that change. */
+  LAST_EXPIRY_HOLDS,
   /** A version vector covers only dots that its replica has seen. */
   VERSIONS_CLAIM_WHAT_WAS_SEEN,
   /** A version vector covers each dot that its replica has seen. */

@@ -42,6 +42,7 @@ class KnownBadTest {
   enum Run implements Trial {
     STRINGS,
     MOVES,
+    EXPIRIES,
     COMMANDS,
     ELEMENTS,
     SORTED_SETS,
@@ -56,7 +57,7 @@ class KnownBadTest {
     @Override
     public boolean fits(long seed) {
       return switch (this) {
-        case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES, REQUIREMENTS, ONE_SERVER -> true;
+        case STRINGS, MOVES, EXPIRIES, COMMANDS, PIPELINES, QUEUES, REQUIREMENTS, ONE_SERVER -> true;
         case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
         case WRONG_CLOCK -> !SimConfig.of(seed).mayLoseWrites();
         case REPETITIONS -> !SimConfig.of(seed).farJumps();
@@ -67,6 +68,7 @@ class KnownBadTest {
     public Map<Invariant, String> broken(Mutant mutant, long seed) {
       return switch (this) {
         case STRINGS, MOVES -> Simulation.run(seed, mutant, false, this == MOVES).broken();
+        case EXPIRIES -> Simulation.runExpiries(seed, mutant);
         case COMMANDS -> CollectionSimulation.runCommands(seed, mutant, null);
         case ELEMENTS -> CollectionSimulation.run(seed, mutant, null);
         case SORTED_SETS -> CollectionSimulation.run(seed, mutant, null, SortedSetWorkload::new);
@@ -192,6 +194,9 @@ class KnownBadTest {
     OVERWRITES_WITH_THE_LATEST(Invariant.NOTHING_SEEN_IS_FORGOTTEN, VersionMutants.OverwritesWithTheLatest::new),
     RULE_4_DOTS_BEFORE_THEIR_PAST(Invariant.DOTS_FOLLOW_THEIR_PAST, StoreMutants.DotsFromTheWall::new),
     TAKES_NOTHING_IN_AFTER_A_LOSS(Invariant.REPLICAS_AGREE, VersionMutants.TakesNothingInAfterALoss::new),
+    EXPIRE_KEEPS_ONE_SIBLING(Invariant.NO_SIBLING_LOST, VersionMutants.ExpireKeepsOneSibling::new, Run.EXPIRIES,
+        Need.BUSY_CLIENTS),
+    KEEPS_ITS_OWN_EXPIRY(Invariant.LAST_EXPIRY_HOLDS, VersionMutants.KeepsItsOwnExpiry::new, Run.EXPIRIES),
     TAKES_CLOCKS_FOR_EQUAL(Invariant.HONEST_CONTEXTS_ARE_TAKEN, VersionMutants.TakesClocksForEqual::new),
 
     ANSWERS_TWICE(Invariant.ANSWERED_ONCE, ReplyMutants.AnswersTwice::new),

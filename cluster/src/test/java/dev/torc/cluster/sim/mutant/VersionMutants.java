@@ -6,7 +6,9 @@ import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
@@ -36,6 +38,31 @@ final class VersionMutants {
             .greatestHlc() > record.version().greatestHlc() ? merge.incoming() : record);
       }
       return super.perform(store, step, now);
+    }
+  }
+
+  /** A change of the expiry supersedes all siblings but the latest. */
+  static final class ExpireKeepsOneSibling extends Mutant {
+    @Override
+    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+      return super.perform(store,
+          step instanceof StoreStep.Commit it ? new StoreStep.Commit(it.key(), it.incoming().latestOnly()) : step, now);
+    }
+  }
+
+  /** Takes the version of a batch, but keeps each sibling that it holds already as it is. */
+  static final class KeepsItsOwnExpiry extends Mutant {
+    @Override
+    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+      if (!(step instanceof StoreStep.Commit commit)) {
+        return super.perform(store, step, now);
+      }
+      var held = store.records().getOrDefault(commit.key(), StoredRecord.EMPTY).siblings();
+      var siblings = commit.incoming().siblings().stream()
+          .map(it -> held.stream().filter(own -> own.dot().equals(it.dot())).findFirst().orElse(it)).toList();
+      var version = held.stream().map(it -> new Dot(Dot.BATCHES, it.expiryHlc()))
+          .reduce(commit.incoming().version(), VersionVector::with, VersionVector::merge);
+      return super.perform(store, new StoreStep.Commit(commit.key(), new StoredRecord(version, siblings)), now);
     }
   }
 
