@@ -284,12 +284,12 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   @Override
   public void remove(KeyName key) {
-    state(key).replace(Content.TOMBSTONE);
+    state(key).remove();
   }
 
   @Override
   public void removeForGood(KeyName key) {
-    remove(key);
+    state(key).replace(Content.TOMBSTONE);
   }
 
   @Override

@@ -387,6 +387,17 @@ final class KeyState {
     change(new Head(record, head.deleted, head.summary, lastHlc, false, head.first, head.layer, bytes));
   }
 
+  /** No sweep replaces segments that have expired. So a batch does, and keeps a string that is still live. */
+  void remove() {
+    if (head.record.shown().map(Sibling::content).filter(it -> it.hasSegments() && hasExpiredBesideValue(it))
+        .isEmpty()) {
+      replace(Content.TOMBSTONE);
+      return;
+    }
+    var record = wholeRecord().collapseExpired(nowMillis).seen(new Dot(Dot.BATCHES, tick()));
+    endLayer(new Head(record, record.deleted(0), Summary.NONE, lastHlc, false, head.first, null, record.valueBytes()));
+  }
+
   /** Supersedes all values, and deletes all elements. */
   void replace(Content content) {
     var dot = new Dot(Dot.BATCHES, tick());

@@ -176,6 +176,23 @@ class ExpiryBesideSiblingsTest {
     assertThat(siblings()).containsExactly("both");
   }
 
+  @Test
+  void anUnseenSiblingOutlivesAStringInSegments() {
+    test.cluster.useSegments();
+    fill(Cart.KEY);
+    partition();
+    write(APART, "eggs", empty, "ONE");
+    test.pass(2_000);
+    test.call(test.connect(0), "SET a aaaaaaaa", "SETRANGE a 0 b", "PEXPIRE a 10000");
+    heal();
+    assertThat(siblings()).containsExactly("baaaaaaa*", "eggs");
+
+    test.pass(10_000);
+    assertThat(call(0, "PERSIST a")).isEqualTo(":0");
+    assertThat(siblings()).containsExactly("eggs");
+    assertThat(test.call(test.connect(0), "SETRANGE a 7 c", "BITCOUNT a 0 6")).containsExactly(":8", ":0");
+  }
+
   @ParameterizedTest
   @CsvSource({"RENAME a b, 0", "RENAMENX a b, 0", "COPY a b, 2"})
   void aCopyHasAllSiblings(String command, int left) {
