@@ -102,11 +102,11 @@ groups:
         annotations:
           summary: "the background work '{{ $labels.queue }}' of {{ $labels.instance }} is behind"
           runbook: "docs/operate/operations.md#background-work-is-behind"
-      - alert: TorcHintsDropped
-        expr: increase(torc_hints_dropped_total[1h]) > 0
-        labels: {severity: critical}
+      - alert: TorcHintsRefused
+        expr: increase(torc_hints_refused_total[1h]) > 0
+        labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} dropped hints, which may have been the only copies of writes"
+          summary: "{{ $labels.instance }} has no room for further hints, so writes at SLOPPY and ANY may fail"
           runbook: "docs/operate/failures.md#how-do-replicas-repair-themselves"
       - alert: TorcCatchUpWaits
         expr: torc_catchup_waiting == 1

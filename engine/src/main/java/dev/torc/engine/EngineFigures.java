@@ -21,7 +21,8 @@ import dev.torc.engine.table.Tables;
 public record EngineFigures(DiskState disk, long usableDiskBytes, long diskBytes, int queuedSteps, long batches,
     long steps, long hotHits, long hotMisses, long expiredValues, long failedReads, long memtableBytes,
     long blockCacheBytes, long pendingCompactionBytes, long runningCompactions, long runningFlushes,
-    long estimatedRecords, long estimatedLeftovers, long damageFound, int slotsToSalvage, long salvagedRecords) {
+    long estimatedRecords, long estimatedLeftovers, long damageFound, int slotsToSalvage, long salvagedRecords,
+    long refusedHints) {
 
   static EngineFigures of(Database database, StoreMeters meters, int queuedSteps) {
     long usable = database.space().usableBytesOrNone();
@@ -35,7 +36,7 @@ public record EngineFigures(DiskState disk, long usableDiskBytes, long diskBytes
           figure(tables, "estimate-pending-compaction-bytes"), shared(tables, "num-running-compactions"),
           shared(tables, "num-running-flushes"), shared(tables, "estimate-num-keys"),
           tables == null ? 0 : tables.estimatedKeys(Table.LEFTOVERS), database.damage().count(),
-          database.book().awaiting(), salvage == null ? 0 : salvage.records());
+          database.book().awaiting(), salvage == null ? 0 : salvage.records(), meters.refusedHints.sum());
     } finally {
       if (tables != null) {
         database.leave();

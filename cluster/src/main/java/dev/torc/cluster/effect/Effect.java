@@ -121,8 +121,6 @@ public sealed interface Effect {
     /** A replica got the writes that were held for it. */
     HINT_REPLAYED,
     /** A hint was too old or over the limit, and went to another replica of the key. */
-    HINT_HANDED_OVER,
-    /** A hint was too old or over the limit and was dropped, because no replica of the key was live. */
-    HINT_DROPPED
+    HINT_HANDED_OVER
   }
 }

@@ -4,46 +4,47 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintAnswer.Pending;
 import dev.torc.cluster.storage.HintAnswer.Tally;
+import dev.torc.cluster.storage.HintQuota;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.HintStep.Why;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.upkeep.RequestWindow;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps hints within their limits, and gives up the oldest first. A hint stays while writes are added to it, however
- * long ago it began. The limit of bytes has no such exception.
+ * Hands hints over to the replicas of their keys, the oldest first, if they are too old or above the soft limit of the
+ * {@link HintQuota}. A hint is not too old while writes are added to it, however long ago it began.
  *
  * <p>
- * A hint may be the only copy of an acknowledged write. So it first goes to the replicas of its key that can be
- * reached, and is dropped when one of them has it on disk. If none has it, a hint that is only too old stays. A hint
- * above the limit of bytes is lost. In both cases this node later reports to the owner that it missed writes
+ * A hint may be the only copy of an acknowledged write. So it is dropped only when a replica has it on disk. Otherwise
+ * it stays, and the pass continues behind it. This node later reports to the owner that it missed writes
  * ({@link HintedHandoff}).
  */
 final class Bounds {
-  /** How many times a hint is looked at during the maximum age. A look is due at least once a minute. */
+  /** How many passes look for old hints during the maximum age. One is due at least once a minute. */
   private static final int LOOKS_AT_AGE = 8;
   private static final long LOOK_EVERY_MILLIS = 60_000;
+  private static final long FIRST_PAUSE_MILLIS = 500;
   private static final int MAX_BATCH = 1_024;
-  /** A larger batch may have failed by its size alone, so none of its hints is given up. */
+  /** A larger batch may fail by its size alone. */
   private static final int SMALL_BATCH = 64;
-  /** A store refuses background writes during each short stall. So a refused batch waits for so many tallies. */
-  private static final int MAX_REFUSALS = 2;
 
   private final HintLimits limits;
   private final Replicas replicas;
   private final RequestWindow window = new RequestWindow(Transfer.TIMEOUT_MILLIS);
+  /** For the pause after a pass that has left too many bytes. */
+  private final Backoff backoff = new Backoff(FIRST_PAUSE_MILLIS, LOOK_EVERY_MILLIS);
   private boolean isDue;
   private boolean isBusy;
   private long excessBytes;
+  /** The present pass continues with the hints that began at this time; 0 between passes. */
   private long from;
   private long looksAt = Long.MIN_VALUE;
+  private long makesRoomAt = Long.MIN_VALUE;
   private long startedAt;
-  /** How many of the hints in the current batch, from the first on, are above the limit of bytes. */
-  private int tooMany;
-  private int refusals;
   /** The drops of the current batch that are not answered. */
   private int dropping;
 
@@ -54,10 +55,18 @@ final class Bounds {
 
   void onTally(Tally tally, TaskContext context) {
     if (!isBusy) {
-      excessBytes = tally.bytes() - limits.maxBytes();
-      boolean looks = from > 0 || context.now().steadyMillis() >= looksAt;
-      isDue = excessBytes > 0 || looks && tally.oldestMillis() < oldest(context);
+      long now = context.now().steadyMillis();
+      excessBytes = tally.bytes() - limits.quota().softBytes();
+      isDue = (excessBytes > 0 && (from > 0 || now >= makesRoomAt))
+          || ((from > 0 || now >= looksAt) && tally.oldestMillis() < oldest(context));
+      from = isDue ? from : 0;
     }
+  }
+
+  /** The peer may take the hints that have stayed. */
+  void onPeerUp() {
+    makesRoomAt = Long.MIN_VALUE;
+    backoff.reset();
   }
 
   void onTick(TaskContext context) {
@@ -65,7 +74,6 @@ final class Bounds {
       return;
     }
     isBusy = true;
-    from = excessBytes > 0 ? 0 : from;
     context.ask(context.self(), new HintStep.ListOldest(from, window.size()), HintedHandoff.TIMEOUT_MILLIS,
         this::onListed);
   }
@@ -78,28 +86,14 @@ final class Bounds {
       return;
     }
     var leaving = new ArrayList<Transfer.Item>();
-    tooMany = 0;
+    long wantedBytes = excessBytes;
     for (var pending : listed.hints()) {
-      var hint = pending.hint();
-      if (excessBytes > 0) {
-        excessBytes -= pending.bytes();
-        tooMany++;
+      if (wantedBytes > 0 || pending.hint().lastMillis() < oldest(context)) {
         leaving.add(item(pending, context));
-      } else if (hint.lastMillis() < oldest(context)) {
-        leaving.add(item(pending, context));
+        wantedBytes -= leaving.getLast().receivers.isEmpty() ? 0 : pending.bytes();
       }
     }
-    goOn(listed.reached().map(HintAnswer.Reached::sinceMillis).orElse(0L), listed.isLast(), context);
-    new Transfer(leaving, limits, 0, this::onTransferred).begin(context);
-  }
-
-  private void goOn(long next, boolean isLast, TaskContext context) {
-    boolean isOver = isLast || next >= oldest(context);
-    from = isOver ? 0 : Math.max(next, from + 1);
-    isDue = excessBytes > 0 && !isLast || !isOver;
-    if (isOver) {
-      looksAt = startedAt + Math.min(LOOK_EVERY_MILLIS, limits.maxAgeMillis() / LOOKS_AT_AGE);
-    }
+    new Transfer(leaving, limits, 0, (items, then) -> onTransferred(listed, items, then)).begin(context);
   }
 
   private Transfer.Item item(Pending pending, TaskContext context) {
@@ -107,26 +101,35 @@ final class Bounds {
         replicas.of(pending.key(), context).stream().filter(context::isLive).toList());
   }
 
-  private void onTransferred(List<Transfer.Item> items, TaskContext context) {
-    long now = context.now().steadyMillis();
-    var left = items.stream().filter(item -> item.confirmed.isEmpty()).toList();
+  private void onTransferred(HintAnswer.Listed page, List<Transfer.Item> items, TaskContext context) {
+    var leaving = items.stream().filter(item -> !item.confirmed.isEmpty()).toList();
+    boolean hasFailed = items.stream().anyMatch(item -> item.confirmed.isEmpty() && !item.receivers.isEmpty());
     // A smaller batch would not be faster beside a slow disk or a silent replica.
-    boolean isLarge = items.size() > SMALL_BATCH;
-    boolean isUnconfirmed = left.stream().anyMatch(item -> !item.receivers.isEmpty());
-    window.onAnswered(window.size(), left.isEmpty() && !isLarge ? 0 : now - startedAt,
-        isUnconfirmed ? SMALL_BATCH : MAX_BATCH);
-    refusals = left.stream().anyMatch(item -> item.wasRefused) ? refusals + 1 : 0;
-    if ((isLarge && isUnconfirmed) || (refusals > 0 && refusals <= MAX_REFUSALS)) {
-      tooMany = 0;
-      isDue = false;
-    }
+    window.onAnswered(window.size(),
+        !hasFailed && items.size() <= SMALL_BATCH ? 0 : context.now().steadyMillis() - startedAt,
+        hasFailed ? SMALL_BATCH : MAX_BATCH);
+    excessBytes -= leaving.stream().mapToLong(item -> item.pending.bytes()).sum();
+    goOn(page, !leaving.isEmpty(), context);
+    // A store refuses background writes during each short stall. So the next batch waits for the next tally.
+    isDue &= !hasFailed || !leaving.isEmpty();
     dropping = 1;
-    for (int i = 0; i < items.size(); i++) {
-      if (i < tooMany || !items.get(i).confirmed.isEmpty()) {
-        letGo(items.get(i), context);
-      }
-    }
+    leaving.forEach(item -> letGo(item, context));
     onDropped(true, context);
+  }
+
+  /** Many hints may share a millisecond. The pass skips the rest of them only if none of the page has left. */
+  private void goOn(HintAnswer.Listed page, boolean hasShrunk, TaskContext context) {
+    long next = page.reached().map(HintAnswer.Reached::sinceMillis).orElse(0L);
+    isDue = !page.isLast() && (excessBytes > 0 || next < oldest(context));
+    from = isDue ? Math.max(next, hasShrunk ? from : from + 1) : 0;
+    if (hasShrunk) {
+      backoff.reset();
+    }
+    if (!isDue) {
+      long now = context.now().steadyMillis();
+      looksAt = startedAt + Math.min(LOOK_EVERY_MILLIS, limits.maxAgeMillis() / LOOKS_AT_AGE);
+      makesRoomAt = excessBytes > 0 ? now + backoff.nextMillis() : now;
+    }
   }
 
   /** The next batch follows at once, so that hints leave faster than writes add them. */
@@ -141,24 +144,14 @@ final class Bounds {
   private void letGo(Transfer.Item item, TaskContext context) {
     dropping++;
     var pending = item.pending;
-    var why = item.confirmed.contains(pending.owner())
-        ? Why.DELIVERED
-        : item.confirmed.isEmpty() ? Why.GIVEN_UP : Why.HANDED_OVER;
+    var why = item.confirmed.contains(pending.owner()) ? Why.DELIVERED : Why.HANDED_OVER;
     var drop = new HintStep.Drop(pending.owner(), pending.key(), pending.hint().record(), why);
     context.ask(context.self(), drop, HintedHandoff.TIMEOUT_MILLIS, (answer, then) -> {
       if (answer instanceof StoreAnswer.Confirmed dropped && dropped.holds()) {
-        then.announce(event(why));
+        then.announce(why.isMissed() ? Effect.Event.HINT_HANDED_OVER : Effect.Event.HINT_REPLAYED);
       }
       onDropped(answer instanceof StoreAnswer.Confirmed, then);
     });
-  }
-
-  private static Effect.Event event(Why why) {
-    return switch (why) {
-      case DELIVERED -> Effect.Event.HINT_REPLAYED;
-      case HANDED_OVER -> Effect.Event.HINT_HANDED_OVER;
-      case GIVEN_UP -> Effect.Event.HINT_DROPPED;
-    };
   }
 
   private long oldest(TaskContext context) {

@@ -1,11 +1,12 @@
 package dev.torc.cluster.hint;
 
+import dev.torc.cluster.storage.HintQuota;
+
 /**
  * The limits of hints.
  *
  * @param maxAgeMillis a hint goes to another replica of its key when nothing was added to it for so long
- * @param maxBytes of all hints together; above this, the oldest hints go to another replica, or are lost if none can be
- *   reached
+ * @param maxBytes of all hints together; see {@link HintQuota}
  * @param maxSendMillis after this time no copy of a sent hint arrives any more, however large it is; the removal of
  *   deletions relies on that
  */
@@ -15,5 +16,9 @@ public record HintLimits(long maxAgeMillis, long maxBytes, long maxSendMillis) {
       throw new IllegalArgumentException("a limit of hints is too low: age " + maxAgeMillis + " ms, " + maxBytes
           + " bytes, sending " + maxSendMillis + " ms (at least " + Transfer.TIMEOUT_MILLIS + ")");
     }
+  }
+
+  public HintQuota quota() {
+    return new HintQuota(maxBytes);
   }
 }

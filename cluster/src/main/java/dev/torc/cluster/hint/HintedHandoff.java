@@ -18,8 +18,8 @@ import java.util.function.ToIntFunction;
  * are. Each owner gets its hints by a {@link Delivery} of its own, independent of the others.
  *
  * <p>
- * Hints that are too old or too many are given up ({@link Bounds}). This node then reports to the owner that it missed
- * writes, once for each time in this process. It compares its records with the other replicas at once.
+ * Hints that are too old or too many move to other replicas ({@link Bounds}). This node then reports to the owner that
+ * it missed writes, once for each time in this process. The owner compares its records with the other replicas at once.
  *
  * <p>
  * A hint may be the only copy of an acknowledged write. So it is dropped only after the owner has confirmed that it has
@@ -71,6 +71,7 @@ public final class HintedHandoff implements BackgroundTask {
 
   @Override
   public void onPeerUp(NodeId peer, TaskContext context) {
+    bounds.onPeerUp();
     var delivery = deliveries.get(peer);
     if (delivery != null) {
       delivery.onUp();

@@ -29,8 +29,6 @@ final class Transfer {
     final Pending pending;
     final List<NodeId> receivers;
     final List<NodeId> confirmed = new ArrayList<>(1);
-    /** Whether a receiver was too busy to merge it. */
-    boolean wasRefused;
     private final List<NodeId> asked = new ArrayList<>(1);
 
     Item(Pending pending, List<NodeId> receivers) {
@@ -74,7 +72,6 @@ final class Transfer {
   }
 
   private void onMerged(Item item, NodeId receiver, StoreAnswer answer, TaskContext context) {
-    item.wasRefused |= answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.BUSY;
     if (answer instanceof StoreAnswer.Merged || mayHaveArrived(item, answer) && context.isLive(receiver)) {
       item.asked.add(receiver);
     }

@@ -272,6 +272,10 @@ public final class Ring {
     return isKeptByAll(replicas) || keepers(slot, replicas).contains(node);
   }
 
+  public boolean isLeaving(NodeId node) {
+    return topology.isPresent() && topology.get().leaving().contains(node);
+  }
+
   /** Whether there are so few members that each is a keeper of every key with this N. 0 is the ring's N. */
   public boolean isKeptByAll(int replicas) {
     return members.size() <= Math.max(replicas, this.replicas) + NEAR_FALLBACKS;

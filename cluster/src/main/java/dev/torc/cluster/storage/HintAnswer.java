@@ -32,7 +32,7 @@ public sealed interface HintAnswer extends StoreAnswer {
    *
    * @param owners those with hints, by id
    * @param oldestMillis wall time at which the oldest hint began, by this node's clock; {@link #NONE} without hints
-   * @param missed the owners of hints that were given up, by id
+   * @param missed the owners of hints that were handed over, only noted or refused, by id
    * @param strays of how many slots the node holds records that it does not own any more. They are like hints for the
    *   owners
    */
@@ -68,7 +68,7 @@ public sealed interface HintAnswer extends StoreAnswer {
   /**
    * An owner that did not get all its hints.
    *
-   * @param lastMillis wall time at which the last of them was given up
+   * @param lastMillis wall time at which it last missed one
    */
   record Missed(NodeId owner, long lastMillis) {}
 }

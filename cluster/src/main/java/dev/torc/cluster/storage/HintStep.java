@@ -12,7 +12,7 @@ import java.util.Optional;
 /**
  * Steps on hints. A hint is a record that a node holds for a replica that could not be reached. Hints are stored apart
  * from the node's own records and are as durable. A hint is dropped only if it is still exactly the record that was
- * delivered or given up. If something was added meanwhile, it stays.
+ * delivered or handed over. If something was added meanwhile, it stays.
  */
 public sealed interface HintStep extends StoreStep {
 
@@ -64,7 +64,7 @@ public sealed interface HintStep extends StoreStep {
     }
   }
 
-  /** Keeps a record for its owner, as a hint or {@linkplain #isOnlyNoted as a note}. Answered like a merge. */
+  /** Keeps a record for its owner, as a hint or {@linkplain HintQuota as a note}. Answered like a merge. */
   record Keep(NodeId owner, Key key, StoredRecord incoming) implements OnKey {
     public Keep {
       Outlines.requireWhole(incoming);
@@ -73,23 +73,6 @@ public sealed interface HintStep extends StoreStep {
     @Override
     public List<Bytes> elements() {
       return merge().elements();
-    }
-
-    /**
-     * Whether a replica of the key stores no hint. It then performs {@link #merge}, and notes in the same commit that
-     * the owner has missed writes. So it has the write on disk as a hint would be. An owner with few hints still gets
-     * them, because it is probably only late.
-     *
-     * @param owed the hints of the store
-     */
-    public boolean isOnlyNoted(List<HintAnswer.Owed> owed, long maxBytes) {
-      long allBytes = 0;
-      long ownBytes = 0;
-      for (var each : owed) {
-        allBytes += each.bytes();
-        ownBytes += each.owner().equals(owner) ? each.bytes() : 0;
-      }
-      return allBytes > maxBytes && ownBytes >= allBytes / owed.size() / 2;
     }
 
     public StoreStep.Merge merge() {
@@ -222,10 +205,8 @@ public sealed interface HintStep extends StoreStep {
   enum Why {
     /** The owner has it on disk. */
     DELIVERED,
-    /** It was too old or above the limit, and another replica of the key has it on disk. */
-    HANDED_OVER,
-    /** It was above the limit, and no replica of the key could be reached. */
-    GIVEN_UP;
+    /** It was too old or above the soft limit, and another replica of the key has it on disk. */
+    HANDED_OVER;
 
     /**
      * Whether the owner has missed the write. The store remembers that beyond restarts and reports it with

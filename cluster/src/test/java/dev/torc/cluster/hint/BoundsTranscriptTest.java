@@ -13,6 +13,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.Bytes;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BoundsTranscriptTest {
@@ -22,8 +23,8 @@ class BoundsTranscriptTest {
   private static final long MINUTE = 60_000;
   private static final StoreAnswer MERGED = new StoreAnswer.Merged(StoreAnswer.Before.NOTHING);
 
-  /** The size of three values with their keys. */
-  private final HandoffNode few = new HandoffNode(new HintLimits(HOUR, 3 * sizeOfOne(), MINUTE));
+  /** Its soft limit is the size of three values with their keys. */
+  private final HandoffNode few = new HandoffNode(new HintLimits(HOUR, 4 * sizeOfOne(), MINUTE));
   private final HandoffNode old = new HandoffNode(new HintLimits(HOUR, Long.MAX_VALUE, MINUTE));
 
   @Test
@@ -55,22 +56,45 @@ class BoundsTranscriptTest {
   }
 
   @Test
-  void beyondTheBytesWhatNoReplicaTakesIsDroppedAndCounted() {
+  void beyondTheBytesWhatNoReplicaTakesStaysUntilOneIsBack() {
     keepLarge(0, 1, 2, 3, 4);
-    few.pass(LOOK);
+    few.pass(3 * MINUTE);
+    assertThat(few.kept()).isEqualTo(5);
+    assertThat(few.announced).isEmpty();
+
+    few.up(few.second);
+    few.passUntilSent(LOOK);
+    few.answer();
+    few.answer();
     assertThat(few.kept()).isEqualTo(3);
-    assertThat(few.announced).containsExactly(Effect.Event.HINT_DROPPED, Effect.Event.HINT_DROPPED);
   }
 
   @Test
-  void aShortStallOfTheReplicaLosesNoHintAndALongOneKeepsTheLimit() {
+  void hintsThatStayDoNotHoldBackLaterOnes() {
+    var stuck = IntStream.iterate(0, i -> i + 1).mapToObj(i -> Key.of(Bytes.of("other" + i)))
+        .filter(key -> !few.ring.preferenceList(key.slot()).contains(few.second)
+            && !few.ring.preferenceList(key.slot()).contains(few.self))
+        .limit(20).toList();
+    stuck.forEach(key -> few.keep(few.owner, key, large()));
+    keepLarge(0);
+    few.up(few.second);
+    few.passUntilSent(LOOK);
+
+    assertThat(few.sent()).containsExactly(merge(few.second, 0));
+  }
+
+  @Test
+  void aReplicaThatRefusesLosesNoHintAndIsAskedLessOften() {
     keepLarge(0, 1, 2, 3);
     few.up(few.second);
-    for (int kept : new int[] {4, 4, 3}) {
-      few.passUntilSent(2 * LOOK);
+    for (int i = 0; i < 5; i++) {
+      few.passUntilSent(MINUTE);
+      assertThat(few.sent()).isNotEmpty();
       few.answer(sent -> new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the disk is too slow for the writes"));
-      assertThat(few.kept()).isEqualTo(kept);
     }
+    few.pass(4 * LOOK);
+    assertThat(few.sent()).isEmpty();
+    assertThat(few.kept()).isEqualTo(4);
   }
 
   @Test
@@ -80,7 +104,8 @@ class BoundsTranscriptTest {
     few.pass(LOOK);
     few.answer();
     few.answer(sent -> new StoreAnswer.Confirmed(false));
-    assertThat(few.announced).containsExactly(Effect.Event.HINT_DROPPED);
+    assertThat(few.announced).isEmpty();
+    assertThat(few.kept()).isEqualTo(4);
   }
 
   @Test
@@ -143,8 +168,7 @@ class BoundsTranscriptTest {
 
   @Test
   void anOwnerThatMissedHintsIsInformedOnceByEachProcess() {
-    keepLarge(0, 1, 2, 3);
-    few.pass(LOOK);
+    handOneOver();
     var missed = ((Tally) few.at(new HintStep.CountKept())).missed();
     assertThat(missed).extracting(Missed::owner).containsExactly(few.owner);
     few.up(few.owner);
@@ -163,8 +187,7 @@ class BoundsTranscriptTest {
 
   @Test
   void anOwnerThatDidNotAnswerIsInformedAgain() {
-    keepLarge(0, 1, 2, 3);
-    few.pass(LOOK);
+    handOneOver();
     few.up(few.owner);
     few.pass(LOOK);
     few.answer(sent -> new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "too much waits"));
@@ -181,6 +204,14 @@ class BoundsTranscriptTest {
     few.answer();
     assertThat(((Tally) few.at(new HintStep.CountKept())).missed()).isEmpty();
     assertThat(few.announced).containsOnly(Effect.Event.HINT_REPLAYED);
+  }
+
+  private void handOneOver() {
+    keepLarge(0, 1, 2, 3);
+    few.up(few.second);
+    few.pass(LOOK);
+    few.answer();
+    few.answer();
   }
 
   private List<Sent> told() {
@@ -202,7 +233,7 @@ class BoundsTranscriptTest {
   /** Small hints have more bytes in keys and versions than in values. These bytes count as well. */
   @Test
   void noMoreGoThanAreTooMany() {
-    var small = new HandoffNode(new HintLimits(HOUR, 9 * sizeOfOne("v"), MINUTE));
+    var small = new HandoffNode(new HintLimits(HOUR, 12 * sizeOfOne("v"), MINUTE));
     for (int i = 0; i < 10; i++) {
       small.keep(small.owner, key(i), "v");
     }

@@ -58,8 +58,7 @@ public class SimulationTest {
     assertThat(strongSucceeded).as("of " + strong + " strong operations, many succeed")
         .isGreaterThan(strong * 2 / 5);
     var expected = EnumSet.allOf(Effect.Event.class);
-    expected.removeAll(EnumSet.of(Effect.Event.REPAIRED_BY_COMPARISON,
-        Effect.Event.HINT_DROPPED));
+    expected.remove(Effect.Event.REPAIRED_BY_COMPARISON);
     // This workload has no long request, and no command that merges for want of a majority.
     expected.removeAll(EnumSet.of(Effect.Event.SCRIPT_ASIDE, Effect.Event.SCRIPT_STOPPED, Effect.Event.SCRIPT_OVERDUE,
         Effect.Event.COMMAND_ASIDE, Effect.Event.MERGED_WITHOUT_MAJORITY));

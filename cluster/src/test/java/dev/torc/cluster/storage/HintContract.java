@@ -196,7 +196,7 @@ public abstract class HintContract extends MoveContract {
       one(store, keep(owner, "a", theirs("1", 1)));
     }
     one(store, drop(ANNE, HintStep.Why.HANDED_OVER));
-    store.perform(List.of(drop(BEN, HintStep.Why.GIVEN_UP)), NOW.plus(5));
+    store.perform(List.of(drop(BEN, HintStep.Why.HANDED_OVER)), NOW.plus(5));
     one(store, drop(CARL, HintStep.Why.DELIVERED));
     one(store, keep(ANNE, "a", theirs("1", 1)));
     one(store, drop(ANNE, HintStep.Why.DELIVERED));
@@ -208,8 +208,8 @@ public abstract class HintContract extends MoveContract {
   void whatStaysOrWasNeverThereIsNotMissed() {
     var store = store();
     one(store, keep(ANNE, "a", theirs("2", 2)));
-    one(store, drop(ANNE, HintStep.Why.GIVEN_UP));
-    one(store, drop(BEN, HintStep.Why.GIVEN_UP));
+    one(store, drop(ANNE, HintStep.Why.HANDED_OVER));
+    one(store, drop(BEN, HintStep.Why.HANDED_OVER));
     assertThat(((Tally) one(store, new HintStep.CountKept())).missed()).isEmpty();
   }
 

@@ -29,12 +29,28 @@ public final class MemoryHints {
   }
 
   /** Whether a replica merges the record in place of a hint. If so, the owner has missed it from now on. */
-  public boolean notes(HintStep.Keep keep, long maxBytes, long wallMillis) {
-    boolean isNoted = maxBytes < Long.MAX_VALUE && keep.isOnlyNoted(tally(0).owners(), maxBytes);
+  public boolean notes(HintStep.Keep keep, HintQuota quota, long wallMillis) {
+    boolean isNoted = quota.onlyNotes(keep, owed(quota));
     if (isNoted) {
       missed.put(keep.owner(), wallMillis);
     }
     return isNoted;
+  }
+
+  /** As {@link HintQuota#refusal}, with its note. */
+  public Optional<StoreAnswer> refusal(HintStep.OnKey step, HintQuota quota, long wallMillis) {
+    var refusal = quota.refusal(step, owed(quota));
+    refusal.ifPresent(it -> missed.put(step.owners().getFirst(), wallMillis));
+    return refusal;
+  }
+
+  /** A count encodes all hints, so there is none without a limit. */
+  private List<HintAnswer.Owed> owed(HintQuota quota) {
+    return quota.equals(HintQuota.UNLIMITED) ? List.of() : tally(0).owners();
+  }
+
+  public long bytes() {
+    return tally(0).bytes();
   }
 
   void continueFrom(MemoryHints former) {

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.HintQuota;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.storage.slot.Strays;
@@ -74,7 +75,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private volatile NodeId self = new NodeId(0);
   private volatile ProofState proof = ProofState.NONE;
   private volatile long usedBytes;
-  private volatile long maxHintBytes = Long.MAX_VALUE;
+  private volatile HintQuota hintQuota = HintQuota.UNLIMITED;
   private volatile long keepsUntilMillis = Long.MIN_VALUE;
   private volatile long defersUntilMillis = Long.MIN_VALUE;
   private volatile long holdsUntilMillis = Long.MIN_VALUE;
@@ -146,12 +147,16 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   }
 
   public void limitHints(long maxBytes) {
-    maxHintBytes = maxBytes;
+    hintQuota = new HintQuota(maxBytes);
   }
 
-  /** As {@link HintStep.Keep#isOnlyNoted}, and false if this node is no replica of the key. */
+  public HintQuota hintQuota() {
+    return hintQuota;
+  }
+
+  /** As {@link HintQuota#onlyNotes}, and false if this node is no replica of the key. */
   public boolean onlyNotes(HintStep.Keep keep, Tables tables) {
-    return keep.isOnlyNoted(tables.hints().owners(), maxHintBytes) && !ring.isEmpty()
+    return hintQuota.onlyNotes(keep, tables.hints().owners()) && !ring.isEmpty()
         && ring.preferenceList(keep.key().slot(), slots().forest().counts().of(keep.key())).isOwner(self);
   }
 

@@ -12,6 +12,7 @@ public final class StoreMeters {
   public final LongAdder hotMisses = new LongAdder();
   public final LongAdder expired = new LongAdder();
   public final LongAdder failedReads = new LongAdder();
+  public final LongAdder refusedHints = new LongAdder();
   public final ReadTimes reads;
 
   /** @param nanos steady time */

@@ -64,6 +64,7 @@ public final class StepRun {
   private final ShardCommit commit;
   private final OwedSync owed;
   private final CollectionCounts collections;
+  private final StoreMeters meters;
   private final WorkingSets values;
   private final AnswerBytes answered;
   /** Why values cannot be written at present; null if they can. */
@@ -85,6 +86,7 @@ public final class StepRun {
     this.hot = hot;
     this.slots = slots;
     this.commit = commit;
+    this.meters = meters;
     this.values = new WorkingSets(hot, meters, database.damage());
     this.answered = new AnswerBytes(database.config().maxQueuedBytes());
   }
@@ -418,9 +420,14 @@ public final class StepRun {
   private StoreAnswer perform(HintStep.OnKey step, Tables tables, Cause refused) {
     if (step instanceof HintStep.Keep keep && database.onlyNotes(keep, tables)
         && perform(keep.merge(), tables, refused) instanceof StoreAnswer.Merged merged) {
-      values.missedMillis.put(keep.owner(), context.now().wallMillis());
-      changed = true;
+      noteMissed(keep.owner());
       return merged;
+    }
+    var overQuota = database.hintQuota().refusal(step, tables.hints().owners());
+    if (overQuota.isPresent() && refusal(step) == null) {
+      meters.refusedHints.increment();
+      noteMissed(step.owners().getFirst());
+      return overQuota.get();
     }
     var ids = step.elements();
     long bytes = 0;
@@ -461,9 +468,14 @@ public final class StepRun {
     }
     if (step instanceof HintStep.Drop drop && drop.why().isMissed() && hint(drop.owner(), drop.key()).isChanged()
         && hint(drop.owner(), drop.key()).now.isNone()) {
-      values.missedMillis.put(drop.owner(), context.now().wallMillis());
+      noteMissed(drop.owner());
     }
     return judged.answer();
+  }
+
+  private void noteMissed(NodeId owner) {
+    values.missedMillis.put(owner, context.now().wallMillis());
+    changed = true;
   }
 
   private Entry<HintId, Hint> hint(NodeId owner, Key key) {

@@ -15,6 +15,7 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfLevel;
@@ -77,14 +79,15 @@ class HintDiskTest {
   }
 
   @Test
-  void aboveTheLimitAReplicaStoresTheWriteAndANoteButAFallbackStoresTheHint() {
+  void aboveTheSoftLimitAReplicaStoresTheWriteAndANoteButAFallbackStoresTheHint() {
     var self = new NodeId(1);
     var ring = Ring.of(List.of(new RingMember(self, 0, 1, "", "")), 1);
     try (var database = Scratch.database(directory, Scratch.BOOT)) {
       var store = Scratch.store(database, 1);
-      database.limitHints(1);
       database.onRing(ring, new NodeId(2));
-      List.of("first", "at a fallback").forEach(key -> one(store, keep(key)));
+      IntStream.range(0, 20).forEach(i -> one(store, keep("k" + i)));
+      database.limitHints(tally(store).bytes() * 5 / 4);
+      one(store, keep("at a fallback"));
       database.onRing(ring, self);
 
       assertThat(one(store, keep("at a replica"))).isInstanceOf(StoreAnswer.Merged.class);
@@ -93,10 +96,36 @@ class HintDiskTest {
 
     try (var database = Scratch.database(directory, Scratch.BOOT)) {
       var store = Scratch.store(database, 2);
-      assertThat(tally(store).owners()).map(Owed::hints).containsExactly(2L, 1L);
+      assertThat(tally(store).owners()).map(Owed::hints).containsExactly(21L, 1L);
       assertThat(tally(store).missed()).map(HintAnswer.Missed::owner).containsExactly(new NodeId(7));
       assertThat(held(store, "at a replica").isEmpty()).isFalse();
       assertThat(held(store, "at a fallback").isEmpty()).isTrue();
+    }
+  }
+
+  @Test
+  void aboveTheLimitAFallbackRefusesHintsUntilSomeAreDelivered() {
+    var self = new NodeId(1);
+    var ring = Ring.of(List.of(new RingMember(self, 0, 1, "", "")), 1);
+    var key = Key.of(Bytes.of("stamped"));
+    var stamped = new HintStep.PutKept(List.of(new NodeId(8)),
+        new StoreStep.Put(key, Content.of(Bytes.of("v")), Causality.BLIND, 0), StoredRecord.EMPTY);
+    try (var database = Scratch.database(directory, Scratch.BOOT)) {
+      var store = Scratch.store(database, 1);
+      database.limitHints(1);
+      database.onRing(ring, new NodeId(2));
+      var first = (HintStep.Keep) keep("first");
+      one(store, first);
+
+      assertThat(store.perform(List.of(keep("second"), stamped), NOW)).allSatisfy(
+          answer -> assertThat(((StoreAnswer.Failed) answer).reason()).contains("hint.max-bytes is 1;"));
+      assertThat(tally(store).owners()).map(Owed::hints).containsExactly(1L);
+      assertThat(tally(store).missed()).map(Missed::owner).containsExactly(new NodeId(7), new NodeId(8));
+      database.onRing(ring, self);
+      assertThat(one(store, new HintStep.Keep(new NodeId(8), key, first.incoming()))).as("a replica notes it")
+          .isInstanceOf(StoreAnswer.Merged.class);
+      one(store, new HintStep.Drop(first.owner(), first.key(), first.incoming(), HintStep.Why.DELIVERED));
+      assertThat(one(store, stamped)).isInstanceOf(StoreAnswer.Stored.class);
     }
   }
 
@@ -157,7 +186,7 @@ class HintDiskTest {
     try (var engine = RocksEngine.open(config.withShards(4), Scratch.host(Scratch.BOOT, 5))) {
       submit(engine, keep("k"));
       var record = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1), Content.TOMBSTONE);
-      submit(engine, new HintStep.Drop(new NodeId(7), Key.of(Bytes.of("k")), record, HintStep.Why.GIVEN_UP));
+      submit(engine, new HintStep.Drop(new NodeId(7), Key.of(Bytes.of("k")), record, HintStep.Why.HANDED_OVER));
     }
     try (var engine = RocksEngine.open(config.withShards(2), Scratch.host(Scratch.BOOT, 5))) {
       var tally = (Tally) submit(engine, new HintStep.CountKept());

@@ -210,8 +210,8 @@ public final class NodeMetrics {
         () -> node.events().of(Effect.Event.HINT_REPLAYED));
     counter("torc.hints.handed.over", "hints that were too old or over the limit, and moved to another replica",
         () -> node.events().of(Effect.Event.HINT_HANDED_OVER));
-    counter("torc.hints.dropped", "hints over the limit that no replica could take",
-        () -> node.events().of(Effect.Event.HINT_DROPPED));
+    engineCounter("torc.hints.refused", "hints that found no room within hint.max-bytes", node,
+        EngineFigures::refusedHints);
     gauge("torc.hints.bytes", "disk space of the hints", () -> node.hints().tally().bytes());
     var pending = rows("torc.hints.pending", "records held for a replica");
     node.hints().follow(tally -> pending.register(tally.owners().stream()

@@ -69,10 +69,10 @@ class NodeMetricsTest {
   @Test
   void whatBecameOfHintsIsCountedEachByItself() {
     var events = List.of(Event.HINT_REPLAYED, Event.HINT_REPLAYED, Event.HINT_REPLAYED, Event.HINT_HANDED_OVER,
-        Event.HINT_HANDED_OVER, Event.HINT_DROPPED, Event.WRITE_LET_GO);
+        Event.HINT_HANDED_OVER, Event.WRITE_LET_GO);
     events.forEach(node.state.events()::count);
     assertThat(lines()).contains("torc_hints_replayed_total 3.0", "torc_hints_handed_over_total 2.0",
-        "torc_hints_dropped_total 1.0", "torc_coordination_events_total{event=\"write_let_go\"} 1.0");
+        "torc_coordination_events_total{event=\"write_let_go\"} 1.0");
   }
 
   @Test

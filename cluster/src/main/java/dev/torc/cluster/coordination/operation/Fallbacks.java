@@ -56,9 +56,13 @@ public final class Fallbacks {
         && context.ring().keepers(key.slot(), count).stream().filter(context::isLive).count() < required;
   }
 
-  /** Whether this node is in the ring, so that it can be a fallback for some key. */
+  /**
+   * Whether this node is in the ring and stays there, so that it can be a fallback for some key. A node that leaves may
+   * have reported already that it holds no hint.
+   */
   public static boolean isMember(EventContext context) {
-    return context.ring().members().stream().anyMatch(member -> member.id().equals(context.self()));
+    return context.ring().members().stream().anyMatch(member -> member.id().equals(context.self()))
+        && !context.ring().isLeaving(context.self());
   }
 
   /** How many fallbacks are live, including this node if it is no replica. */

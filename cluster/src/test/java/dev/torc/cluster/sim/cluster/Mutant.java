@@ -167,6 +167,11 @@ public class Mutant {
     return listener;
   }
 
+  /** The answer to a hint above the quota; empty if the store performs the step. */
+  public Optional<StoreAnswer> withoutRoom(StoreStep step, StoreAnswer refusal) {
+    return Optional.of(refusal);
+  }
+
   /** The answer of a store that could not perform a step. */
   public StoreAnswer failed(StoreStep step) {
     return new StoreAnswer.Failed(StoreAnswer.Cause.DISK, "the disk fails");

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.cluster;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
@@ -346,8 +347,16 @@ public final class SimCluster {
     return compares;
   }
 
-  /** Whether nodes give up hints. A write that only hints hold may then be lost. */
+  public HintLimits hintLimits() {
+    return hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS;
+  }
+
+  /** Whether nodes soon hand hints over, and refuse further ones. */
   public boolean hasFewHints() {
+    return hasFewHints(kernel);
+  }
+
+  public static boolean hasFewHints(SimKernel kernel) {
     return kernel.stream("hints", 0).nextInt(FEW_HINTS_EVERY) == 0;
   }
 

@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.sim.history.CausalOracle;
+import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
@@ -445,7 +446,7 @@ public final class SimDisk {
       return performOnKey(keep.merge());
     }
     if (step instanceof HintStep.OnKey hint) {
-      return perform(hint);
+      return performWithinQuota(hint);
     }
     if (step instanceof ReapStep reap) {
       return perform(reap);
@@ -461,10 +462,22 @@ public final class SimDisk {
   }
 
   private boolean onlyNotes(HintStep.Keep keep) {
-    var limits = cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS;
     return !node.ring().isEmpty()
         && node.ring().preferenceList(keep.key().slot(), cluster.replicasOf(keep.key())).isOwner(node.id())
-        && store.hints().notes(keep, limits.maxBytes(), node.moment().wallMillis());
+        && store.hints().notes(keep, cluster.hintLimits().quota(), node.moment().wallMillis());
+  }
+
+  private StoreAnswer performWithinQuota(HintStep.OnKey step) {
+    if (!cluster.hasFewHints()) {
+      return perform(step);
+    }
+    var quota = cluster.hintLimits().quota();
+    long before = store.hints().bytes();
+    var answer = store.hints().refusal(step, quota, node.moment().wallMillis())
+        .flatMap(refusal -> cluster.mutant().withoutRoom(step, refusal)).orElseGet(() -> perform(step));
+    cluster.violations().check(before <= quota.maxBytes() || store.hints().bytes() <= before,
+        Invariant.HINTS_ARE_BOUNDED, () -> step + " has added to " + before + " bytes at node " + node.index());
+    return answer;
   }
 
   private StoreAnswer performOnKey(StoreStep.OnKey onKey) {

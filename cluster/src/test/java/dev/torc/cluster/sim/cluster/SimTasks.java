@@ -7,7 +7,6 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.topology.Progress;
@@ -33,7 +32,7 @@ final class SimTasks extends MemoryTaskHost {
   }
 
   List<BackgroundTask> all() {
-    return tasks(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS,
+    return tasks(cluster.hintLimits(),
         cluster.mutant().reaping(cluster.config().reaping()));
   }
 

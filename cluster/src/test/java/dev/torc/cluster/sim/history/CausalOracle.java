@@ -323,7 +323,7 @@ public final class CausalOracle {
 
   /**
    * A node deletes a hint. If the hint was delivered, its owner must have it on disk. If it was handed over, one of the
-   * replicas must. If it was given up, this is an allowed loss.
+   * replicas must.
    *
    * @param node the node that held the hint
    * @param receivers the owner, or all holders if the owner is none any more
@@ -343,7 +343,6 @@ public final class CausalOracle {
         long copies = holders.stream().filter(it -> KeyHistory.isWithin(covered, history.everOnDisk(it))).count();
         history.losses().handedOver(node, copies == 1 ? covered : new BitSet());
       }
-      case GIVEN_UP -> history.losses().lostHint(node, covered);
     }
   }
 

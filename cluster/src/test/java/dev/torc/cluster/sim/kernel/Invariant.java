@@ -92,6 +92,8 @@ public enum Invariant {
   HINTS_REACH_THEIR_OWNER,
   /** Some time after all faults end, no node holds hints. */
   HINTS_DRAIN,
+  /** Above their limit, the hints of a node do not grow. */
+  HINTS_ARE_BOUNDED,
   /** An element of a collection exists if it was added, and not if it was deleted since. No older value returns. */
   ELEMENTS_ARE_AS_WRITTEN,
   /** A counter contains each acknowledged increment once, unless it was set or deleted since. */

@@ -71,7 +71,7 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
 
   /** Limits that no hint exceeds. */
   public static final HintLimits MANY_HINTS = new HintLimits(3_600_000, Long.MAX_VALUE, COORDINATOR.timeoutMillis());
-  /** Low limits: many hints are handed over, and some are given up, which is an allowed loss. */
+  /** Low limits: many hints are handed over, and some are refused. */
   public static final HintLimits FEW_HINTS = new HintLimits(1_000, 300, COORDINATOR.timeoutMillis());
 
   /**

@@ -12,11 +12,13 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MemoryHints;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** Wrong ways to use hints and fallbacks. */
@@ -97,6 +99,14 @@ final class HintMutants {
         }
       }
       return more;
+    }
+  }
+
+  /** Refuses no hint. */
+  static final class StoresWithoutRoom extends Mutant {
+    @Override
+    public Optional<StoreAnswer> withoutRoom(StoreStep step, StoreAnswer refusal) {
+      return Optional.empty();
     }
   }
 

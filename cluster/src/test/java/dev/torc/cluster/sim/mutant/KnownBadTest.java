@@ -189,6 +189,7 @@ class KnownBadTest {
         BoundMutants.ConfirmsUnsynced::new, Need.UNSYNCED_WRITES),
     HINT_DELIVERED_TO_SOMEBODY_ELSE(Invariant.HINTS_REACH_THEIR_OWNER,
         HintMutants.DeliversToSomebodyElse::new),
+    HINT_STORED_WITHOUT_ROOM(Invariant.HINTS_ARE_BOUNDED, HintMutants.StoresWithoutRoom::new, Need.FEW_HINTS),
     HINT_NEVER_DROPPED(Invariant.HINTS_DRAIN, VersionMutants.LetsNoHintGo::new),
     TAKES_QUESTIONS_FOR_NEWS(Invariant.VERSIONS_CLAIM_WHAT_WAS_SEEN, VersionMutants.TakesQuestionsForNews::new),
     OVERWRITES_WITH_THE_LATEST(Invariant.NOTHING_SEEN_IS_FORGOTTEN, VersionMutants.OverwritesWithTheLatest::new),

@@ -1,6 +1,8 @@
 package dev.torc.cluster.sim.mutant;
 
+import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.workload.StringClients;
 
 /** What the settings of a seed must have, so that a mutant is likely to do harm. The search skips other seeds. */
@@ -18,6 +20,7 @@ enum Need {
   DISK_ERRORS,
   UNSYNCED_WRITES,
   KEPT_WRITES,
+  FEW_HINTS,
   FAR_CLOCKS,
   REAPING;
 
@@ -36,6 +39,7 @@ enum Need {
       case DISK_ERRORS -> config.diskErrors();
       case UNSYNCED_WRITES -> config.sync() != SimConfig.Sync.ALWAYS;
       case KEPT_WRITES -> !config.mayLoseWrites();
+      case FEW_HINTS -> SimCluster.hasFewHints(new SimKernel(seed, false));
       case FAR_CLOCKS -> config.farJumps();
       case REAPING -> !config.farJumps();
     };

@@ -334,7 +334,6 @@ public final class Tenant {
   /** The faults have ended, and no node holds a hint. Plans to read each key at ALL, and to list the keys. */
   public void planLastReads() {
     for (var key : judge.keys()) {
-      key.isKnown &= !cluster.hasFewHints() || key.writes.stream().allMatch(write -> write.reach().count() > 0);
       key.writes.replaceAll(write -> new KeyModel.Write(write.reach().atLeast(1), write.sessions()));
       if (key.isKnown && key.written > 0) {
         planned.add(then -> send(showing(key, new Setting(setting(0).node(), key.key.database(),

@@ -69,8 +69,7 @@ public final class CounterWorkload implements JudgedWorkload {
 
   private void add(SimClient client, int node, int key, boolean isStrong) {
     long by = 1L << 2 * count(key, CounterOp.Kind.ADD);
-    var drawn = onlyCounts ? client.random.oneOf(LEVELS) : Level.QUORUM;
-    var level = drawn.countsHints() && cluster.hasFewHints() ? Level.ONE : drawn;
+    var level = onlyCounts ? client.random.oneOf(LEVELS) : Level.QUORUM;
     ask(begin(key, CounterOp.Kind.ADD, by), node, isStrong ? Level.STRONG : level,
         "INCRBY " + key(key).bytes() + " " + by, client::next);
   }
