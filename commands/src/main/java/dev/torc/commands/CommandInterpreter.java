@@ -6,6 +6,7 @@ import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.Streams;
 import dev.torc.commands.type.AnyKeys;
 import dev.torc.commands.type.GeoSets;
@@ -29,6 +30,7 @@ import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Executes a command on keys, as one Redis server would. It has no state. A blocking command never waits: it answers as
@@ -40,7 +42,7 @@ public record CommandInterpreter(CommandLimits limits) {
    * @param isTooLarge whether the reply is the error for a command that needs too much memory or too many elements
    * @param lastIds see {@link CommandRun#lastIds}
    */
-  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge,
+  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest,
       List<Long> lastIds) {}
 
   /** Whether the reply depends only on keys. Other commands need a connection, a node or the versions of a key. */
@@ -75,9 +77,9 @@ public record CommandInterpreter(CommandLimits limits) {
 
   private static Executed execute(Command command, CommandRun run) {
     try {
-      return new Executed(reply(command, run), run.events(), false, run.lastIds());
+      return new Executed(reply(command, run), run.events(), false, run.rest(), run.lastIds());
     } catch (CommandError refused) {
-      return new Executed(refused.reply(), run.events(), run.isOverLimit(), List.of());
+      return new Executed(refused.reply(), run.events(), run.isOverLimit(), Optional.empty(), List.of());
     }
   }
 

@@ -43,6 +43,20 @@ class LargeElementsTest {
   }
 
   @Test
+  void aRemovalOfLongMembersGoesOnInParts() {
+    var model = new Model(keyspace, new CommandLimits(1 << 20, 1 << 20, 10_000).in(CommandLimits.Parts.OF_FORMAT_SIX));
+    model.repeat(40, "ZADD z # #" + LARGE);
+    int parts = 0;
+    do {
+      assertThat(model.ask("ZREMRANGEBYSCORE z 1 +inf")).containsOnlyDigits();
+      parts++;
+    } while (model.rest().isPresent());
+
+    assertThat(parts).isBetween(4, 8);
+    assertThat(model.ask("ZCARD z")).isEqualTo("1");
+  }
+
+  @Test
   void oneCommandRemovesTheExpiredFieldsOfOnlySomeHashesAndCountsAllRightly() {
     model.repeat(60, "HSETEX h# PX 10 FIELDS 1 " + LARGE + " v");
     model.repeat(40, "HSET h# lasting v");

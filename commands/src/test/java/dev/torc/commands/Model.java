@@ -5,11 +5,13 @@ import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ final class Model {
   private final CommandInterpreter interpreter;
   private final Random random = new Random(1);
   private List<KeyspaceEvent> events = List.of();
+  private Optional<Rest> rest = Optional.empty();
 
   Model(Keyspace keyspace, CommandLimits limits) {
     this.keyspace = keyspace;
@@ -47,6 +50,7 @@ final class Model {
     var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, segmentation,
         elements -> {}));
     events = executed.events();
+    rest = executed.rest();
     return executed.reply();
   }
 
@@ -73,6 +77,11 @@ final class Model {
   /** The names of the events of the last command. */
   List<String> events() {
     return events.stream().map(KeyspaceEvent::name).toList();
+  }
+
+  /** What the last command has left to do. */
+  Optional<Rest> rest() {
+    return rest;
   }
 
   /** Runs the command for each number below the count, with the number in place of each #. */

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
@@ -24,10 +25,10 @@ import org.slf4j.LoggerFactory;
 /**
  * How a running node is copied. Each step begins when all nodes have completed the one before:
  * <ol>
- * <li>{@link #prepare} writes what is in memory to files, and waits for large batches. This may take long. From now on
- * the node removes nothing ({@link dev.torc.cluster.storage.StepContext#keepsAll}).
- * <li>{@link #hold(int)} stops the votes, waits until the locks of batches have ended, and fixes the content of the
- * copy. Its files are written in the background.
+ * <li>{@link #prepare} writes what is in memory to files, and waits for the merges of large batches. This may take
+ * long. From now on the node removes nothing ({@link dev.torc.cluster.storage.StepContext#keepsAll}).
+ * <li>{@link #hold(int, String)} stops the votes, waits until the locks of batches have ended, and fixes the content of
+ * the copy. Its files are written in the background.
  * <li>{@link #take} ends the hold. If that has lasted until now, all copies were fixed within it. If the same is true
  * of each node, the writes of each batch are in the records of a majority, or in none.
  * <li>{@link #finish} waits for the files, and gives the copy its name.
@@ -36,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A node of format 6 fixes its copy only in the third step. Beside such a node, {@link #hold()} does the same, and the
  * hold lasts until the last step.
+ *
+ * <p>
+ * Only the hold delays clients. If the merge of a large batch outlasts it, the leader repeats the attempt.
  */
 public final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
@@ -45,8 +49,9 @@ public final class BackupSteps {
   public static final String UPLOAD = ".upload";
 
   private static final long LOCKS_MILLIS = PREPARED_MILLIS / 2;
-  private static final long LARGE_BATCH_MILLIS = 180_000;
-  private static final long LARGE_BATCH_POLL_NANOS = 50_000_000;
+  /** A preparation ends after this wait, because its leader has a timeout. The next attempt waits again. */
+  private static final long MERGE_MILLIS = 180_000;
+  private static final long MERGE_POLL_NANOS = 50_000_000;
   private static final long LOOK_NANOS = 2_000_000;
 
   /** The name of a copy until it is complete. No name of a backup begins with a dot. */
@@ -68,9 +73,10 @@ public final class BackupSteps {
   private final Path data;
   private final Path backups;
   private Stage stage = Stage.IDLE;
+  /** Empty after a complete backup. */
   private String preparedName = "";
-  /** Large batches wait for a leader that has ended. So they wait long only if a first attempt was too slow. */
-  private volatile long deferralMillis;
+  /** The backup that has ordered the last hold; empty if it has named no id. Two backups may have one name. */
+  private String heldId = "";
   /** Ends when the files of the unfinished copy are written. */
   private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
@@ -83,14 +89,11 @@ public final class BackupSteps {
 
   /** @throws EngineException if there can be no copy of this name */
   public synchronized void prepare(String name) {
-    if (stage != Stage.IDLE && database.keepsAll() && !name.equals(preparedName)) {
-      throw new EngineException("another backup is being made");
-    }
+    refuseIfBusy(isPreparedForOther(name));
     if (database.book().isInDoubt()) {
       throw new EngineException("it is not known yet whether this database is an older copy; start the other nodes");
     }
     requireNone(name);
-    deferralMillis = name.equals(preparedName) && database.keepsAll() ? PREPARED_MILLIS : BackupHolds.SHORT_MILLIS;
     preparedName = name;
     discard();
     step(open -> {
@@ -102,21 +105,33 @@ public final class BackupSteps {
       }
       open.flush();
     });
-    awaitLargeBatches();
+    awaitMerges();
   }
 
-  /** Their merges would outlast the hold, in which all other batches wait. */
-  private void awaitLargeBatches() {
+  private boolean isPreparedForOther(String name) {
+    return !preparedName.isEmpty() && !name.equals(preparedName);
+  }
+
+  /** A backup whose leader has ended keeps the node for {@link #PREPARED_MILLIS} at most. */
+  private void refuseIfBusy(boolean isOfOther) {
+    if (isOfOther && database.keepsAll()) {
+      throw new EngineException("another backup is being made");
+    }
+  }
+
+  /** They would outlast the hold. Later ones do not count, because there may always be some. */
+  private void awaitMerges() {
     stayPrepared();
     ledger.performWaiting();
-    if (!ledger.hasPieces()) {
+    var merges = ledger.halfMerged();
+    if (merges.isEmpty()) {
       return;
     }
-    long untilMillis = database.now().steadyMillis() + LARGE_BATCH_MILLIS;
-    while (ledger.hasPieces() && database.now().steadyMillis() < untilMillis
+    long untilMillis = database.now().steadyMillis() + MERGE_MILLIS;
+    while (!Collections.disjoint(merges, ledger.halfMerged()) && database.now().steadyMillis() < untilMillis
         && !Thread.currentThread().isInterrupted()) {
       stayPrepared();
-      LockSupport.parkNanos(LARGE_BATCH_POLL_NANOS);
+      LockSupport.parkNanos(MERGE_POLL_NANOS);
     }
     step(Tables::flush);
     stayPrepared();
@@ -125,15 +140,17 @@ public final class BackupSteps {
   /** It does not block. */
   public void stayPrepared() {
     database.keepAll(PREPARED_MILLIS);
-    database.deferLargeBatches(deferralMillis);
   }
 
   /**
    * @param millis after this time the node votes again
+   * @param id as for {@link #finish}, or empty
    * @throws EngineException if a batch keeps its lock for long, or if the database cannot be copied
    */
-  public synchronized void hold(int millis) {
+  public synchronized void hold(int millis, String id) {
+    refuseIfBusy(stage != Stage.IDLE && !id.equals(heldId));
     discard();
+    heldId = id;
     // Otherwise the node may have removed a record since another node has fixed its copy.
     if (database.keepsAll()) {
       holdVotes(millis);
@@ -141,20 +158,25 @@ public final class BackupSteps {
     }
   }
 
-  /** As {@link #hold(int)}, for a leader that names no time. One of format 6 does not repeat an attempt. */
+  /** As {@link #hold(int, String)}, for a leader that names no time. One of format 6 does not repeat an attempt. */
   public synchronized void hold() {
+    refuseIfBusy(stage != Stage.IDLE && !heldId.isEmpty());
     discard();
+    heldId = "";
     holdVotes(database.format() > Format.SIXTH ? BackupHolds.SHORT_MILLIS : BackupHolds.MAX_MILLIS);
     stage = Stage.HELD;
   }
 
-  /** The wait goes on after the hold. So the leader learns how long a hold must be. */
+  /** The wait for a decision continues after the hold. So the leader learns how long a hold must be. */
   private void holdVotes(int millis) {
     long untilMillis = database.now().steadyMillis() + LOCKS_MILLIS;
     database.keepAll(PREPARED_MILLIS);
     database.holdVotes(millis);
     while (!ledger.awaitLocks(Math.max(1, untilMillis - database.now().steadyMillis()))) {
-      if (database.now().steadyMillis() >= untilMillis) {
+      if (!ledger.halfMerged().isEmpty() && !database.holdsVotes()) {
+        return;
+      }
+      if (ledger.halfMerged().isEmpty() && database.now().steadyMillis() >= untilMillis) {
         release();
         throw new EngineException("an ordered command was not decided within " + LOCKS_MILLIS / 1000
             + " s; try again when a majority of the replicas of each key is up");
@@ -179,9 +201,13 @@ public final class BackupSteps {
   /**
    * Returns whether the hold has lasted until now. If not, the copies of this attempt may not fit together.
    *
+   * @param id that of the hold
    * @throws EngineException if the database cannot be copied
    */
-  public synchronized boolean take() {
+  public synchronized boolean take(String id) {
+    if (!id.equals(heldId)) {
+      return false;
+    }
     if (stage == Stage.HELD) {
       fix(Stage.FIXED_BEFORE_OTHERS);
       return stage == Stage.FIXED_BEFORE_OTHERS && database.holdsVotes();
@@ -200,7 +226,6 @@ public final class BackupSteps {
   private void release() {
     database.holdVotes(0);
     database.keepAll(0);
-    database.deferLargeBatches(0);
   }
 
   private void await(CompletableFuture<?> copying) {
@@ -218,6 +243,9 @@ public final class BackupSteps {
   }
 
   public synchronized Path finish(String directory, String name, String id, byte[] policies) {
+    if (isPreparedForOther(directory) || (!heldId.isEmpty() && !id.equals(heldId))) {
+      throw new EngineException("there is no copy for the backup " + name + ", because another backup is being made");
+    }
     if (stage == Stage.FIXED_BEFORE_OTHERS) {
       endHold();
     }
@@ -234,6 +262,7 @@ public final class BackupSteps {
       new Backup(copy, NodeIdentity.inDirectory(data).id(), database.now().wallMillis(), name, id).seal();
       Files.move(copy, backups.resolve(directory), StandardCopyOption.ATOMIC_MOVE);
       stage = Stage.IDLE;
+      preparedName = "";
       SyncedFile.sync(backups);
     });
     LOG.info("this node's copy of the backup {} is complete, in {}", name, backups.resolve(directory));

@@ -109,7 +109,7 @@ public final class LedgerWorker implements LedgerState {
   private volatile boolean isSyncing;
   private volatile boolean isMerging;
   private volatile List<NodeId> unsettled = List.of();
-  private volatile boolean hasPieces;
+  private volatile List<Long> halfMerged = List.of();
   private volatile boolean hasTasks;
   private volatile boolean isBroken;
   private volatile boolean stopping;
@@ -137,9 +137,9 @@ public final class LedgerWorker implements LedgerState {
     return overdueAtMillis;
   }
 
-  /** As {@link Ledger#hasPieces}. */
-  public boolean hasPieces() {
-    return hasPieces;
+  /** As {@link Ledger#halfMerged}. */
+  public List<Long> halfMerged() {
+    return halfMerged;
   }
 
   @Override
@@ -419,7 +419,7 @@ public final class LedgerWorker implements LedgerState {
     mayDelayOutcomes = ledger.mayDelayOutcomes() && !shards.getFirst().readsSlowly();
     isMerging = ledger.isMerging();
     unsettled = ledger.unsettled();
-    hasPieces = ledger.hasPieces();
+    halfMerged = ledger.halfMerged();
     hasTasks = ledger.hasTasks();
   }
 

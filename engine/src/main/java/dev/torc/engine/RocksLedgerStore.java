@@ -156,6 +156,16 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   }
 
   @Override
+  public boolean hasRoom(long bytes) {
+    return database.hasRoom(bytes);
+  }
+
+  @Override
+  public void keepRoom(long bytes) {
+    database.keepRoom(bytes);
+  }
+
+  @Override
   public Ring ring() {
     return database.ring();
   }
@@ -187,11 +197,6 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
 
   @Override
   public boolean isInDoubt() { return database.book().isInDoubt(); }
-
-  @Override
-  public boolean defersLargeBatches() {
-    return database.defersLargeBatches();
-  }
 
   @Override
   public boolean holdsVotes() {

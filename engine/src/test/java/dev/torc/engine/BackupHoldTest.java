@@ -61,7 +61,7 @@ class BackupHoldTest {
   @Test
   void theHoldRefusesNewBatchesAndEndsItsWaitWithTheLastLock() throws Exception {
     engine.backup().prepare("night");
-    var held = CompletableFuture.runAsync(() -> engine.backup().hold(BackupHolds.SHORT_MILLIS));
+    var held = CompletableFuture.runAsync(() -> engine.backup().hold(BackupHolds.SHORT_MILLIS, ""));
     while (ask(prepare(2)) instanceof BatchAnswer.Conflicting) {
       Thread.onSpinWait();
     }
@@ -70,7 +70,7 @@ class BackupHoldTest {
     assertThat(held).isNotDone();
     commit(1);
     held.get();
-    assertThat(engine.backup().take()).isTrue();
+    assertThat(engine.backup().take("")).isTrue();
     assertThat(ask(LedgerSteps.creating(3, OTHER))).isEqualTo(LedgerSteps.YES);
   }
 
@@ -78,8 +78,8 @@ class BackupHoldTest {
   void theCopyHasTheBatchesBeforeItsHoldAndNoneAfterIt() {
     engine.backup().prepare("night");
     commit(1);
-    engine.backup().hold(BackupHolds.SHORT_MILLIS);
-    assertThat(engine.backup().take()).isTrue();
+    engine.backup().hold(BackupHolds.SHORT_MILLIS, "");
+    assertThat(engine.backup().take("")).isTrue();
     ask(LedgerSteps.creating(2, OTHER));
     commit(2);
 
@@ -99,7 +99,7 @@ class BackupHoldTest {
     commit(1);
     engine.backup().prepare("night");
     if (namesTime) {
-      engine.backup().hold(BackupHolds.SHORT_MILLIS);
+      engine.backup().hold(BackupHolds.SHORT_MILLIS, "");
     } else {
       engine.backup().hold();
     }
@@ -108,7 +108,7 @@ class BackupHoldTest {
     millis.addAndGet(800);
 
     assertThat(ask(LedgerSteps.creating(3, OTHER))).isEqualTo(LedgerSteps.YES);
-    assertThat(engine.backup().take()).isFalse();
+    assertThat(engine.backup().take("")).isFalse();
     assertNothingToFinish("night");
   }
 
@@ -117,7 +117,7 @@ class BackupHoldTest {
     stepMillis.set(500);
 
     assertThatThrownBy(engine.backup()::hold).hasMessageStartingWith("an ordered command was not decided within 5 s");
-    assertThat(engine.backup().take()).isFalse();
+    assertThat(engine.backup().take("")).isFalse();
   }
 
   @Test
@@ -126,9 +126,9 @@ class BackupHoldTest {
     engine.backup().prepare("night");
     millis.addAndGet(BackupSteps.PREPARED_MILLIS);
 
-    engine.backup().hold(BackupHolds.SHORT_MILLIS);
+    engine.backup().hold(BackupHolds.SHORT_MILLIS, "");
 
-    assertThat(engine.backup().take()).isFalse();
+    assertThat(engine.backup().take("")).isFalse();
   }
 
   @Test
@@ -136,14 +136,32 @@ class BackupHoldTest {
     assertNothingToFinish("untaken");
     commit(1);
     engine.backup().hold();
-    assertThat(engine.backup().take()).isTrue();
+    assertThat(engine.backup().take("")).isTrue();
     millis.addAndGet(BackupHolds.MAX_MILLIS);
     assertNothingToFinish("late");
 
     engine.backup().hold();
-    assertThat(engine.backup().take()).isTrue();
+    assertThat(engine.backup().take("")).isTrue();
     assertThat(engine.backup().finish("night", "id", new byte[0])).isDirectory();
     assertNothingToFinish("again");
+  }
+
+  @Test
+  void noBackupTakesTheCopyOfAnotherOne() {
+    commit(1);
+    var steps = engine.backup();
+    steps.prepare("night");
+    assertThatThrownBy(() -> steps.prepare("day")).hasMessage("another backup is being made");
+    steps.hold(BackupHolds.SHORT_MILLIS, "first");
+    assertThatThrownBy(() -> steps.hold(BackupHolds.SHORT_MILLIS, "second")).hasMessage("another backup is being made");
+
+    steps.prepare("night");
+    steps.hold(BackupHolds.SHORT_MILLIS, "second");
+    assertThat(steps.take("first")).isFalse();
+    assertThat(steps.take("second")).isTrue();
+    assertThatThrownBy(() -> steps.finish("night", "first", new byte[0])).hasMessageContaining("another backup");
+    assertThatThrownBy(() -> steps.finish("day", "second", new byte[0])).hasMessageContaining("another backup");
+    assertThat(steps.finish("night", "second", new byte[0])).isDirectory();
   }
 
   private void commit(long id) {

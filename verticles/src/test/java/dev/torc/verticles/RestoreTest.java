@@ -111,8 +111,8 @@ class RestoreTest {
         assertThat(answered.join()).singleElement().isInstanceOf(StoreAnswer.Merged.class);
       }
       engine.backup().prepare("night");
-      engine.backup().hold(BackupHolds.MAX_MILLIS);
-      assertThat(engine.backup().take()).isTrue();
+      engine.backup().hold(BackupHolds.MAX_MILLIS, "id");
+      assertThat(engine.backup().take("id")).isTrue();
       return engine.backup().finish("night", "id", PolicyCodec.encode(POLICIES));
     }
   }

@@ -75,8 +75,8 @@ public final class BackupCommand extends Subcommand {
   private int copyOnTheNodes() {
     var nodes = asked.answer(NodeQuery.ANSWER_MILLIS, NodeQuery::ask).queries(NodeQuery.ANSWER_MILLIS, asked.login());
     var failures = new TreeMap<String, String>();
-    takeCopies(nodes, failures);
     var id = UUID.randomUUID().toString();
+    takeCopies(nodes, id, failures);
     var copies = askAll(nodes, node -> node.within(PREPARE_MILLIS).text(List.of("KV.BACKUP", "FINISH", name, id)),
         failures);
     copies.forEach((node, directory) -> out().println(node + "  " + nodes.get(node).host() + ":" + directory));
@@ -87,51 +87,56 @@ public final class BackupCommand extends Subcommand {
   }
 
   /** Each step begins when all nodes have completed the one before. */
-  private void takeCopies(Map<String, NodeQuery> nodes, Map<String, String> failures) {
+  private void takeCopies(Map<String, NodeQuery> nodes, String id, Map<String, String> failures) {
     var holds = new BackupHolds();
-    var hold = List.of("KV.BACKUP", "HOLD", Integer.toString(holds.millis()));
+    boolean hasFormerNode = false;
     while (true) {
       prepare(nodes, failures);
       int failuresBefore = failures.size();
-      var attempt = attempt(nodes, hold, failures);
+      var attempt = attempt(nodes, holds, hasFormerNode ? "" : id, failures);
       if (attempt.isTaken && !attempt.hasFormerNode) {
         return;
       }
       if (!attempt.hasFormerNode && failures.size() == failuresBefore && !holds.onTooShort(attempt.holdMillis)) {
-        throw new StartException("there is no backup: it took " + attempt.holdMillis + " ms to hold the nodes, allowed"
-            + " are " + BackupHolds.MAX_MILLIS + " ms. Try again when the disks have less work");
+        throw new StartException("there is no backup: in " + BackupHolds.MAX_ATTEMPTS + " attempts, the nodes were not"
+            + " held within " + holds.millis() + " ms. Try again when the disks have less work");
       }
-      hold = attempt.hasFormerNode || hold.equals(FORMER_HOLD)
-          ? FORMER_HOLD
-          : List.of("KV.BACKUP", "HOLD", Integer.toString(holds.millis()));
-      if (new Patience().rest(BackupHolds.PAUSE_MILLIS)) {
+      hasFormerNode |= attempt.hasFormerNode;
+      if (new Patience().rest(holds.pauseMillis())) {
         throw new StartException("there is no backup: the command was interrupted");
       }
     }
   }
 
-  /** A node stays prepared for a short time, and for longer after a repeated round. So a slow round is repeated. */
+  /** A node stays prepared for a short time. So a slow round is repeated. */
   private void prepare(Map<String, NodeQuery> nodes, Map<String, String> failures) {
     for (int round = 0; round < MAX_PREPARES; round++) {
       long startMillis = SystemClock.now().steadyMillis();
       askAll(nodes, node -> node.within(PREPARE_MILLIS).text(List.of("KV.BACKUP", "PREPARE", name)), failures);
-      long preparedMillis = round == 0 ? BackupHolds.SHORT_MILLIS : BackupSteps.PREPARED_MILLIS;
-      if (SystemClock.now().steadyMillis() - startMillis <= preparedMillis / 2) {
+      if (SystemClock.now().steadyMillis() - startMillis <= BackupSteps.PREPARED_MILLIS / 2) {
         return;
       }
     }
   }
 
-  /** Clients wait during the hold. So all connections are opened before it. */
-  private static Attempt attempt(Map<String, NodeQuery> nodes, List<String> hold, Map<String, String> failures) {
+  /**
+   * Clients wait during the hold. So all connections are opened before it.
+   *
+   * @param id empty beside a node of format 6
+   */
+  private static Attempt attempt(Map<String, NodeQuery> nodes, BackupHolds holds, String id,
+      Map<String, String> failures) {
+    var hold = id.isEmpty() ? FORMER_HOLD : List.of("KV.BACKUP", "HOLD", Integer.toString(holds.millis()), id);
+    var take = id.isEmpty() ? List.of("KV.BACKUP", "TAKE") : List.of("KV.BACKUP", "TAKE", id);
     var opened = askAll(nodes, node -> node.within(BackupHolds.MAX_MILLIS).open(), failures);
     try {
       var left = new TreeMap<>(opened);
+      askAll(left, BackupCommand::roundTripMillis, failures).forEach(holds::onRoundTrip);
       long startMillis = SystemClock.now().steadyMillis();
       var held = askAll(left, node -> succeeds(node, hold, "wrong number of arguments"), failures);
       long holdMillis = SystemClock.now().steadyMillis() - startMillis;
       left.keySet().removeIf(node -> !held.get(node));
-      var taken = askAll(left, node -> succeeds(node, List.of("KV.BACKUP", "TAKE"), "TRYAGAIN"), failures);
+      var taken = askAll(left, node -> succeeds(node, take, "TRYAGAIN"), failures);
       nodes.keySet().removeAll(failures.keySet());
       // A node of format 6 does not notice if its hold ends before another node is copied.
       boolean isInTime = !hold.equals(FORMER_HOLD)
@@ -140,6 +145,13 @@ public final class BackupCommand extends Subcommand {
     } finally {
       opened.values().forEach(NodeQuery.Conversation::close);
     }
+  }
+
+  /** An unknown section costs the node no work, and the user may lack the right to PING. */
+  private static long roundTripMillis(NodeQuery.Conversation node) throws IOException {
+    long startMillis = SystemClock.now().steadyMillis();
+    node.text(List.of("INFO", "none"));
+    return SystemClock.now().steadyMillis() - startMillis;
   }
 
   /** @param refusal the beginning of an error that is no failure of the node */

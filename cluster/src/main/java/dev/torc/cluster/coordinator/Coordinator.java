@@ -172,6 +172,10 @@ public final class Coordinator {
     format = ofCluster;
   }
 
+  public int format() {
+    return format;
+  }
+
   /** Until this is called, no key has a policy. */
   public void onPolicies(Requirements ofKeys) {
     requirements = ofKeys;

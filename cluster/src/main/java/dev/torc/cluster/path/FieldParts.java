@@ -2,7 +2,6 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.path.request.ProgramReplies;
-import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
@@ -12,7 +11,7 @@ import java.util.stream.IntStream;
 
 /**
  * Repeats a command on the fields of a hash for some of them at a time. Its reply has one number for each field. A part
- * that is too large is halved. Only an executor of format 6 finds such a command too large.
+ * that is too large is halved.
  */
 final class FieldParts {
   private final LargeCommands.Call call;
@@ -44,7 +43,7 @@ final class FieldParts {
       call.place().answer(RespValue.array(numbers));
     } else {
       size = Math.min(size, fields.size() - numbers.size());
-      LargeCommands.send(call, new Program.Words(words(fields.subList(numbers.size(), numbers.size() + size))),
+      LargeCommands.send(call, words(fields.subList(numbers.size(), numbers.size() + size)),
           this::goOn, this::onError);
     }
   }

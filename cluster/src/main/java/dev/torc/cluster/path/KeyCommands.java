@@ -125,7 +125,11 @@ public final class KeyCommands {
           } else {
             place.answer(ProgramReplies.of(result));
           }
-        }, error -> onError(call, path, error, place)));
+        }, error -> {
+          if (!large.beginsParts(new LargeCommands.Call(call.words(), command, work, by, place), error)) {
+            onError(call, path, error, place);
+          }
+        }));
   }
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */

@@ -1,5 +1,6 @@
 package dev.torc.cluster.path;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.notification.KeyEvent;
@@ -12,8 +13,11 @@ import dev.torc.cluster.path.request.RequestId;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.Trimming;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.ListCommand;
+import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
@@ -28,10 +32,15 @@ import java.util.function.Consumer;
  * source, the command begins again and claims the source.
  *
  * <p>
- * An executor of format 6 also leaves large trims and HEXPIRE unfinished: {@link TrimParts}, {@link FieldParts}.
+ * Trims, HEXPIRE and the removal of a group run in parts, and are not atomic then: {@link TrimParts},
+ * {@link FieldParts}. That happens beside a member of format 6, and if their one batch has lacked room or time.
  */
 record LargeCommands(KeyRequests requests) {
-  record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.Place place) {}
+  record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.Place place) {
+    private Call asPart() {
+      return new Call(words, command, work.with(new Program.Part(words)), by, place);
+    }
+  }
 
   /** Only writes without a majority can spoil a copy that has claimed its source. */
   private static final int MAX_COPIES = 4;
@@ -45,19 +54,45 @@ record LargeCommands(KeyRequests requests) {
     if (id.isPresent() && id.get().isRepeated()) {
       call.place.fail(new Outcome.Uncertain("the command is too large for one batch, so it is not repeated"));
     } else if (id.isPresent() && first.isTooLarge() && id.get().keepAnyReply()) {
-      call.place.send(call.work, kept -> onKept(call, kept), call.place::fail);
+      sendWhole(call);
     } else {
       id.ifPresent(RequestId::spend);
       runParts(call, first, 0);
     }
   }
 
-  private void onKept(Call call, ProgramResult kept) {
-    if (kept.isTooLarge() || kept.rest().isPresent()) {
-      goOn(call, kept);
-    } else {
-      call.place.answer(ProgramReplies.of(kept));
+  /** Returns whether the command begins again in small parts, because the disks or its time did not take all of it. */
+  boolean beginsParts(Call call, Outcome error) {
+    boolean begins = error instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.TOO_LARGE
+        && hasSmallerParts(call);
+    if (begins) {
+      sendWhole(call.asPart());
     }
+    return begins;
+  }
+
+  private boolean hasSmallerParts(Call call) {
+    return requests.format() > Format.SIXTH && !(call.work.program() instanceof Program.Part) && hasParts(call.command);
+  }
+
+  private static boolean hasParts(Command command) {
+    return switch (command) {
+      case ListCommand.Trim _,SortedSetCommand.RemRange _,HashCommand.Expire _,HashCommand.Persist _ -> true;
+      case StreamCommand.Trim _,StreamCommand.DestroyGroup _,StreamCommand.DelConsumer _ -> true;
+      case StreamCommand.Add add -> !add.trimming().equals(Trimming.NONE);
+      default -> false;
+    };
+  }
+
+  /** Sends all words of the command, under the client's id unless that is spent. */
+  private void sendWhole(Call call) {
+    call.place.send(call.work, result -> {
+      if (result.isTooLarge() || result.rest().isPresent()) {
+        goOn(call, result);
+      } else {
+        call.place.answer(ProgramReplies.of(result));
+      }
+    }, call.place::fail);
   }
 
   /** @param copies how many copies of its source have failed */
@@ -66,6 +101,7 @@ record LargeCommands(KeyRequests requests) {
       case StreamCommand.Add add when first.rest().isPresent() ->
         TrimParts.afterAdding(call, add, ProgramReplies.of(first));
       case Command trim when first.rest().isPresent() -> TrimParts.goOn(call, first, 0);
+      case Command _ when hasSmallerParts(call) -> sendWhole(call.asPart());
       case HashCommand.Expire expire -> new FieldParts(call, expire.fields()).goOn(first);
       case HashCommand.Persist persist -> new FieldParts(call, persist.fields()).goOn(first);
       case StrongCommand.Rename rename ->
@@ -76,7 +112,11 @@ record LargeCommands(KeyRequests requests) {
     }
   }
 
-  static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult, Consumer<Outcome> onError) {
+  /** Sends a further part, of the same size as the first one. */
+  static void send(Call call, List<Bytes> words, Consumer<ProgramResult> onResult, Consumer<Outcome> onError) {
+    Program.Work program = call.work.program() instanceof Program.Part
+        ? new Program.Part(words)
+        : new Program.Words(words);
     call.place.send(call.work.with(program), onResult, onError);
   }
 

@@ -209,7 +209,7 @@ final class MergedCommands {
       var encoded = RespBuffer.inPieces();
       RespEncoder.encode(executed.reply(), by.version(), encoded);
       return new CommandInterpreter.Executed(ProgramReplies.of(Bytes.of(encoded.takeWhole())), executed.events(),
-          executed.isTooLarge(), executed.lastIds());
+          executed.isTooLarge(), executed.rest(), executed.lastIds());
     }
 
     private void read(List<Need.Look> looks) {

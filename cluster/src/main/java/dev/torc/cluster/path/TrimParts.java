@@ -2,7 +2,6 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.path.request.ProgramReplies;
-import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamId;
@@ -11,7 +10,7 @@ import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Sends the {@link ProgramResult#rest} of a removal as further requests. Only an executor of format 6 leaves one. */
+/** Sends the {@link ProgramResult#rest} of a removal as further requests. */
 final class TrimParts {
   private static final int START = 2;
   private static final int STOP = 3;
@@ -34,7 +33,7 @@ final class TrimParts {
       words.set(STOP, Bytes.of(Long.toString(range.stop())));
     });
     long sum = removed + rest.removed();
-    LargeCommands.send(call, new Program.Words(words), next -> goOn(call, next, sum), error -> call.place()
+    LargeCommands.send(call, words, next -> goOn(call, next, sum), error -> call.place()
         .fail(new Outcome.Uncertain("the command was interrupted after it had removed " + sum + " elements")));
   }
 
@@ -45,7 +44,7 @@ final class TrimParts {
     var words = new ArrayList<>(List.of(Bytes.of("XTRIM"), add.key(), Bytes.of(isByLength ? "MAXLEN" : "MINID"),
         Bytes.of(isByLength ? Long.toString(trimming.maxLength()) : trimming.minId().toString())));
     trimming.references().ifPresent(option -> words.add(Bytes.of(option.name())));
-    LargeCommands.send(call, new Program.Words(words), next -> {
+    LargeCommands.send(call, words, next -> {
       if (next.rest().isPresent()) {
         afterAdding(call, add, id);
       } else {

@@ -1,6 +1,8 @@
 package dev.torc.cluster.restore;
 
 import dev.torc.protocol.command.KvCommand;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * How long the nodes may hold their votes in each attempt of one backup. A node ends its hold by itself after that
@@ -8,16 +10,24 @@ import dev.torc.protocol.command.KvCommand;
  *
  * <p>
  * A hold must last for one commit and one round trip of the leader. If short holds keep failing although no node was
- * lost, the cluster is slower than they allow, and they grow with the time that it has needed.
+ * lost, they grow with the time that was needed, but only as far as the round trips explain it. Any other cause, such
+ * as a slow disk or the merge of a large batch, makes the backup wait, and not the clients.
  */
 public final class BackupHolds {
   /** With the pause of a refused request and its commit, a client waits for less than a second. */
   public static final int SHORT_MILLIS = 700;
   public static final int MAX_MILLIS = KvCommand.BackupHold.MAX_MILLIS;
-  /** Between two attempts, so that no request waits for two holds. */
+  /** The first pause between two attempts, so that no request waits for two holds. */
   public static final int PAUSE_MILLIS = 1_000;
+  /** With their pauses, they take more than half an hour. */
+  public static final int MAX_ATTEMPTS = 80;
+  private static final int MAX_PAUSE_MILLIS = 30_000;
   private static final int SHORT_ATTEMPTS = 4;
+  /** One is for the orders. A commit takes two between nodes, which are at most twice as far from each other. */
+  private static final int ROUND_TRIPS = 5;
 
+  /** The least one to each node. A busy node answers late, but is not far. */
+  private final Map<String, Long> roundTripMillis = new TreeMap<>();
   private int millis = SHORT_MILLIS;
   private int failures;
 
@@ -25,9 +35,19 @@ public final class BackupHolds {
     return millis;
   }
 
-  /** Whether a further failure makes the holds longer than {@link #SHORT_MILLIS}. */
-  boolean isLastShort() {
-    return failures == SHORT_ATTEMPTS - 1;
+  /** Before the next attempt. It grows, because each attempt delays the clients. */
+  public int pauseMillis() {
+    return Math.clamp((long) PAUSE_MILLIS * (failures - SHORT_ATTEMPTS), PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+  }
+
+  /** The node has answered a question that needs no work. */
+  public void onRoundTrip(String node, long tookMillis) {
+    roundTripMillis.merge(node, tookMillis, Math::min);
+  }
+
+  /** Whether a further failure shows that the cause is no accident. */
+  boolean keepsFailing() {
+    return failures >= SHORT_ATTEMPTS - 1;
   }
 
   /**
@@ -36,10 +56,10 @@ public final class BackupHolds {
    * @param tookMillis until the last node had answered the order to hold
    */
   public boolean onTooShort(long tookMillis) {
-    boolean wasLongest = millis == MAX_MILLIS;
     if (++failures >= SHORT_ATTEMPTS) {
-      millis = (int) Math.min(MAX_MILLIS, Math.max(millis, tookMillis) * 3 / 2);
+      long explainedMillis = ROUND_TRIPS * roundTripMillis.values().stream().reduce(0L, Math::max);
+      millis = Math.clamp(Math.min(explainedMillis, Math.max(millis, tookMillis) * 3 / 2), SHORT_MILLIS, MAX_MILLIS);
     }
-    return !wasLongest;
+    return failures < MAX_ATTEMPTS;
   }
 }

@@ -84,6 +84,11 @@ public final class BackupRound {
     }
   }
 
+  /** As {@link BackupHolds#onRoundTrip}. */
+  public void onRoundTrip(NodeId node, long tookMillis) {
+    holds.onRoundTrip(node.toString(), tookMillis);
+  }
+
   public void onFailure(NodeId node, String why) {
     if (nodes.remove(node) != null) {
       failures.put(node, why);
@@ -101,7 +106,7 @@ public final class BackupRound {
         onFailure(node, "it does not answer");
       }
     }
-    boolean pauses = step == Step.PREPARE && attempt > 0 && nowMillis - sinceMillis < BackupHolds.PAUSE_MILLIS;
+    boolean pauses = step == Step.PREPARE && attempt > 0 && nowMillis - sinceMillis < holds.pauseMillis();
     if (step != Step.END && awaited().isEmpty() && !pauses) {
       step = following(nowMillis);
       sinceMillis = nowMillis;
@@ -124,7 +129,7 @@ public final class BackupRound {
   }
 
   private boolean isRepeated() {
-    if (holds.isLastShort()) {
+    if (holds.keepsFailing()) {
       leaveOutSlowNodes();
     }
     return failures.size() > failuresBefore

@@ -18,6 +18,9 @@ public sealed interface BatchAnswer extends StoreAnswer {
   /** A vote against the batch that ends as a lock does: with an outcome. */
   StoreAnswer DECIDING = new Failed(Cause.BUSY, "the batch, or another one with its request, is being decided");
   StoreAnswer HELD_BACK = new Failed(Cause.BUSY, "a backup is being taken");
+  /** Unlike a disk that fails, this one may take smaller batches. */
+  StoreAnswer NO_ROOM = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
+      "the disk has no room for the writes of a large command");
 
   /** @param unsettled the voters whose watermarks are overdue at this ledger. From format 4 on */
   record Yes(List<NodeId> unsettled) implements BatchAnswer {

@@ -52,8 +52,10 @@ class BackupRoundTest {
   /** One attempt, in which the nodes need these times for their locks. Returns the limit of its hold. */
   private int attempt(long ofA, long ofB) {
     int holdMillis = round.holdMillis();
-    millis += BackupHolds.PAUSE_MILLIS;
-    assertThat(after(1, 1, millis)).isEqualTo(Step.HOLD);
+    do {
+      millis += BackupHolds.PAUSE_MILLIS;
+    } while (after(1, 1, millis) == Step.PREPARE);
+    assertThat(round.next(millis)).isEqualTo(Step.HOLD);
     round.onProgress(A, round.attempt(), 2, false, millis + ofA);
     round.onProgress(B, round.attempt(), 2, false, millis + ofB);
     long tookMillis = round.takesPart(B) ? Math.max(ofA, ofB) : ofA;
@@ -86,7 +88,29 @@ class BackupRoundTest {
   }
 
   @Test
-  void theHoldsOfASlowClusterGrowUntilTheBackupSucceeds() {
+  void theHoldsOfANearClusterStayShortWhateverDelaysThem() {
+    round.onRoundTrip(B, 2_000);
+    round.onRoundTrip(B, 140);
+    for (int i = 0; i < 20; i++) {
+      assertThat(attempt(2_000, 2_000)).isEqualTo(BackupHolds.SHORT_MILLIS);
+      assertThat(round.next(millis)).isEqualTo(Step.PREPARE);
+    }
+    assertThat(holdsUntilUpload(10, 10)).containsExactly(BackupHolds.SHORT_MILLIS);
+    assertThat(round.failures()).isEmpty();
+  }
+
+  @Test
+  void aBackupWhoseHoldsAreNeverEnoughEnds() {
+    do {
+      attempt(900, 900);
+    } while (round.next(millis) == Step.PREPARE);
+    assertThat(round.attempt()).isEqualTo(BackupHolds.MAX_ATTEMPTS - 1);
+    assertThat(round.failures()).containsOnlyKeys(A, B);
+  }
+
+  @Test
+  void theHoldsOfAFarClusterGrowUntilTheBackupSucceeds() {
+    round.onRoundTrip(B, 800);
     assertThat(holdsUntilUpload(10, 2_000)).containsExactly(700, 700, 700, 700, 3_000);
     assertThat(round.failures()).isEmpty();
   }

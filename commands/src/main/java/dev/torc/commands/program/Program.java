@@ -41,6 +41,9 @@ public record Program(RespVersion version, int database, Optional<Bytes> user, W
   /** A further attempt of a blocking command. As in Redis, it passes over keys that have got another type. */
   public record Retry(List<Bytes> words) implements Work {}
 
+  /** A command whose writes are too many for the disks or for its time. It does a small part. From format 7 on. */
+  public record Part(List<Bytes> words) implements Work {}
+
   /** The result has the fingerprints of the keys. */
   public record Watch(List<Bytes> keys) implements Work {}
 

@@ -2,6 +2,7 @@ package dev.torc.commands.program;
 
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
@@ -32,6 +33,7 @@ final class ProgramCodec {
   private static final int WATCH = 4;
   private static final int TRANSACTION = 5;
   private static final int FIND = 6;
+  private static final int PART = 7;
   /** The flags of a result. Entries are from format 5 on, and calls from format 6 on. */
   private static final int TOO_LARGE = 1;
   private static final int HAS_ENTRIES = 2;
@@ -75,6 +77,7 @@ final class ProgramCodec {
           .all(it.watched(), (watched, to) -> write(watched.key(), to).varint(watched.fingerprint()))
           .all(it.steps(), ProgramCodec::write);
       case Program.Find it -> out.u8(FIND).bytes(it.key());
+      case Program.Part it -> out.u8(PART).all(it.words(), WORD);
     }
   }
 
@@ -112,13 +115,14 @@ final class ProgramCodec {
   }
 
   private static Program.Work work(ByteReader in) {
-    int kind = in.below(FIND + 1);
+    int kind = in.below(PART + 1);
     return switch (kind) {
       case RETRY -> new Program.Retry(words(in));
       case WATCH -> new Program.Watch(words(in));
       case TRANSACTION -> new Program.Transaction(in.all(it -> new Program.Watched(key(it), it.varint())),
           in.all(it -> step(it.below(LATER + 1), it)));
       case FIND -> new Program.Find(in.bytes());
+      case PART -> new Program.Part(words(in));
       default -> step(kind, in);
     };
   }

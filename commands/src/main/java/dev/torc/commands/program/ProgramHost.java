@@ -33,6 +33,11 @@ public interface ProgramHost {
     return Segmentation.NEVER;
   }
 
+  /** Whether all members keep room for the merge of a large batch. Otherwise a large removal runs in parts. */
+  default boolean maySpill() {
+    return true;
+  }
+
   /** A script has reached a limit. Many clients do not show this error. */
   default void onLimit(String sha1, String error) {}
 

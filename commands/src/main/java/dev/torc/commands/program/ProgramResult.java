@@ -1,6 +1,7 @@
 package dev.torc.commands.program;
 
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
@@ -15,9 +16,9 @@ import java.util.stream.IntStream;
  * What a program returns to its client's node, which sends the events and the messages after the commit.
  *
  * @param reply in RESP
- * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch has.
- *   The reply is then an error
- * @param rest of a single command of which an executor of format 6 has done a part
+ * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch has,
+ *   or more room than its spool. The reply is then an error
+ * @param rest of a single command that has done a part
  * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
  *   blocking command
  * @param fingerprints of the keys of WATCH, in their order. For an XREAD that waits, the state of a key is an id

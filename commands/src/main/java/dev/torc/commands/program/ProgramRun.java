@@ -6,8 +6,10 @@ import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.commands.run.CommandInput;
+import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
@@ -92,6 +94,7 @@ final class ProgramRun {
   private boolean isTooLarge;
   /** Whether a command of the present step was refused at a limit. A script may catch that error. */
   private boolean hasReachedLimit;
+  private Optional<Rest> rest = Optional.empty();
 
   ProgramRun(Setting setting, Program program, long timeMicros, long seed, long startNanos) {
     this.setting = setting;
@@ -125,6 +128,7 @@ final class ProgramRun {
       onLimit(stopped.getMessage());
       fail(savepoint, stopped.getMessage());
     } catch (SpillFailed failed) {
+      isTooLarge = true;
       fail(savepoint, "ERR disk: " + failed.getMessage() + NOTHING_WRITTEN);
     } catch (RuntimeException | StackOverflowError fault) {
       if (keyspace.hasGuessed()) {
@@ -133,8 +137,7 @@ final class ProgramRun {
       setting.host.onFault(fault);
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }
-    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, Optional.empty(), events, messages, denials,
-        fingerprints,
+    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints,
         entries, setting.trace.map(ScriptTrace::take).orElse(List.of()));
   }
 
@@ -145,6 +148,7 @@ final class ProgramRun {
 
   private void fail(int savepoint, String error) {
     keyspace.rollBack(savepoint);
+    rest = Optional.empty();
     events.clear();
     messages.clear();
     reply.takePieces();
@@ -156,6 +160,7 @@ final class ProgramRun {
     switch (program.work()) {
       case Program.Words words -> runAlone(setting.parser.parse(words.words()), false);
       case Program.Retry retry -> runAlone(setting.parser.parse(retry.words()), true);
+      case Program.Part part -> runAlone(setting.parser.parse(part.words()), false);
       case Program.Step other -> answer(run(other));
       case Program.Transaction transaction -> run(transaction);
       case Program.Watch watch -> {
@@ -183,7 +188,8 @@ final class ProgramRun {
       answer(run(command, false));
       return;
     }
-    var alone = new CommandInterpreter(interpreter.limits().withElements(ProgramLimits.MOST_ELEMENTS_ALONE));
+    var alone = new CommandInterpreter(
+        interpreter.limits().withElements(ProgramLimits.MOST_ELEMENTS_ALONE).in(parts()));
     var executed = isRetry
         ? alone.retry(command, keyspace, input(false))
         : alone.execute(command, keyspace, input(false));
@@ -197,9 +203,17 @@ final class ProgramRun {
     if (writtenBytes > maxBytes) {
       throw new Stopped("ERR the command writes more than " + maxBytes + " bytes (setting: memory)" + NOTHING_WRITTEN);
     }
+    rest = executed.rest();
     fingerprints = executed.lastIds();
     keep(executed.events(), BlockingCommand.waits(command));
     answer(executed.reply());
+  }
+
+  private CommandLimits.Parts parts() {
+    if (program.work() instanceof Program.Part) {
+      return CommandLimits.Parts.SMALL;
+    }
+    return setting.host.maySpill() ? CommandLimits.Parts.NONE : CommandLimits.Parts.OF_FORMAT_SIX;
   }
 
   /** Runs a command of a transaction or a script. */
@@ -244,7 +258,8 @@ final class ProgramRun {
   }
 
   private CommandInput input(boolean isInScript) {
-    long room = writtenLimit(program.work() instanceof Program.Words) - (keyspace.writtenBytes() - firstBytes);
+    long room = writtenLimit(program.work() instanceof Program.Words || program.work() instanceof Program.Part)
+        - (keyspace.writtenBytes() - firstBytes);
     return new CommandInput(database, setting.nowMillis, random, isInScript, setting.host.segmentation().within(room),
         this::onStore);
   }

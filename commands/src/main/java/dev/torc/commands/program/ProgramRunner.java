@@ -16,8 +16,8 @@ import java.util.Optional;
  * <p>
  * It returns the results of the first programs, and the client's node sends the others as a new request. It stops after
  * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. It also stops after a command
- * that is too large or has spilled, and after one that adds an element for which a client waits. If it lacks the text
- * of a script, it runs nothing and returns no result.
+ * that is too large, has spilled or leaves a rest, and after one that adds an element for which a client waits. If it
+ * lacks the text of a script, it runs nothing and returns no result.
  */
 public final class ProgramRunner {
   /** For {@code mostBytes}: only the limits of the node hold. */
@@ -82,7 +82,8 @@ public final class ProgramRunner {
           .anyMatch(event -> event.addsElements() && request.awaited().contains(event.key()));
       replyBytes += run.resultBytes();
       nanos = host.nanos();
-      if (results.getLast().isTooLarge() || keyspace.hasSpilled() || replyBytes > ENOUGH_BYTES
+      if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || keyspace.hasSpilled()
+          || replyBytes > ENOUGH_BYTES
           || ProgramRun.hasUsed(ENOUGH_NANOS, nanos - startNanos, host)
           || setting.trace().filter(ScriptTrace::isEnough).isPresent()
           || keyspace.writtenBytes() - firstBytes > ENOUGH_BYTES

@@ -14,7 +14,8 @@ import java.util.Optional;
  *
  * <p>
  * A few writes wait in memory. If a single command has more than its limits allow, all are {@linkplain Keyspace#spill
- * spilled}. The command must not read these elements afterwards.
+ * spilled}. The command must not read these elements afterwards. A command that runs in parts spills nothing, and must
+ * limit its writes itself.
  */
 public final class BulkWrite {
 
@@ -57,8 +58,21 @@ public final class BulkWrite {
     add(new Write(element.name(), Optional.of(element)), (long) element.name().size() + element.payload().size());
   }
 
+  /** Whether a part takes no further write. */
+  public boolean isFull() {
+    var limits = run.limits();
+    return limits.isInParts() && (held.size() >= limits.maxPartElements() || heldBytes > limits.maxHeldBytes());
+  }
+
+  /** Before each field of a command that leaves no {@link Rest}. Its client's node then sends fewer fields. */
+  public void checkSize() {
+    if (run.limits().parts() == CommandLimits.Parts.SMALL && isFull()) {
+      throw run.tooManyElements(held.size());
+    }
+  }
+
   private void add(Write write, long bytes) {
-    if (counts && !maySpill) {
+    if (counts && !maySpill && (write.element.isPresent() || !run.limits().isInParts())) {
       write.element.ifPresentOrElse(run::counted, () -> run.counted(write.name));
     } else {
       run.keyspace().onWork(1, write.name.size());

@@ -6,9 +6,25 @@ package dev.torc.commands.run;
  * @param maxElements how many elements a command may copy, and how many writes a {@link BulkWrite} holds
  * @param minPurged a request removes fewer elements of a key one by one, however few stay
  */
-public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements, int minPurged) {
+public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements, int minPurged, Parts parts) {
+  /** How much a trim, or the removal of a group or a consumer, does before it leaves a {@link Rest}. */
+  public enum Parts {
+    /** The command is atomic. */
+    NONE,
+    /** As much as a {@link BulkWrite} holds. A replica of format 6 keeps no room for more. */
+    OF_FORMAT_SIX,
+    /** So little that the batch needs no pieces. A disk takes it down to its reserve. */
+    SMALL
+  }
+
+  private static final int SMALL_PART_ELEMENTS = 2_000;
+  private static final long SMALL_PART_BYTES = 1 << 20;
   private static final int MIN_PURGED = 1_000;
   private static final long MAX_HELD_BYTES = 16 << 20;
+
+  public CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements, int minPurged) {
+    this(maxValueBytes, maxReadBytes, maxElements, minPurged, Parts.NONE);
+  }
 
   public CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements) {
     this(maxValueBytes, maxReadBytes, maxElements, MIN_PURGED);
@@ -20,22 +36,41 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
 
   /** Only a single command has limited elements. A later step of a transaction could not read what was spilled. */
   boolean spills() {
-    return maxElements != Integer.MAX_VALUE;
+    return maxElements != Integer.MAX_VALUE && !isInParts();
+  }
+
+  public boolean isInParts() { return parts != Parts.NONE; }
+
+  /** After so many elements, a removal leaves a {@link Rest}. */
+  public int maxPartElements() {
+    return switch (parts) {
+      case NONE -> Integer.MAX_VALUE;
+      case OF_FORMAT_SIX -> maxElements;
+      case SMALL -> Math.min(maxElements, SMALL_PART_ELEMENTS);
+    };
   }
 
   /** The bytes of the writes that a {@link BulkWrite} holds. */
   public long maxHeldBytes() {
-    return spills() ? Math.min(MAX_HELD_BYTES, maxReadBytes / 4 * 3) : Long.MAX_VALUE;
+    return maxElements == Integer.MAX_VALUE
+        ? Long.MAX_VALUE
+        : Math.min(parts == Parts.SMALL ? SMALL_PART_BYTES : MAX_HELD_BYTES, maxReadBytes / 4 * 3);
+  }
+
+  public CommandLimits in(Parts others) {
+    return new CommandLimits(maxValueBytes, maxReadBytes, maxElements, minPurged, others);
   }
 
   /** The same with at most so many elements. */
   public CommandLimits withElements(int most) {
-    return new CommandLimits(maxValueBytes, maxReadBytes, Math.min(most, maxElements), minPurged);
+    return new CommandLimits(maxValueBytes, maxReadBytes, Math.min(most, maxElements), minPurged, parts);
   }
 
   /** The same with at most so much memory. */
   public CommandLimits within(long mostBytes) {
-    return mostBytes >= maxReadBytes ? this : new CommandLimits(maxValueBytes, mostBytes, maxElements, minPurged);
+    return mostBytes >= maxReadBytes
+        ? this
+        : new CommandLimits(maxValueBytes, mostBytes, maxElements, minPurged, parts);
   }
 
   /** For a command that needs more memory. */

@@ -33,6 +33,7 @@ public final class CommandRun {
   private long readBytes;
   private long expiredBytes;
   private boolean hasTooManyElements;
+  private Optional<Rest> rest = Optional.empty();
   private List<Long> lastIds = List.of();
   private boolean hasWaited;
 
@@ -273,9 +274,22 @@ public final class CommandRun {
   /** Before a command copies a collection of this size. */
   public void checkElements(int count) {
     if (count > limits.maxElements()) {
-      hasTooManyElements = true;
-      throw new CommandError("ERR the command writes more than " + limits.maxElements() + " elements");
+      throw tooManyElements(limits.maxElements());
     }
+  }
+
+  CommandError tooManyElements(int allowed) {
+    hasTooManyElements = true;
+    return new CommandError("ERR the command writes more than " + allowed + " elements");
+  }
+
+  /** The command has done only a part. */
+  public void leave(Rest left) {
+    rest = Optional.of(left);
+  }
+
+  public Optional<Rest> rest() {
+    return rest;
   }
 
   /** XREAD has found nothing after these ids, and is going to wait. */

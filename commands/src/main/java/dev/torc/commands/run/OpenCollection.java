@@ -46,6 +46,7 @@ public final class OpenCollection {
   /** If the elements are removed already, a purge only saves their tombstones. */
   private static final long KEPT_BYTES_FOR_TOMBSTONE = 512;
   private static final long MAX_KEPT_BYTES = 24 << 20;
+  private static final long MAX_KEPT_BYTES_OF_A_PART = 16 << 10;
 
   private final CommandRun run;
   private final Keyspace keyspace;
@@ -229,7 +230,8 @@ public final class OpenCollection {
     if (earlier.isEmpty() || all < run.limits().minPurged() || all < (long) PURGED_FOR_KEPT * (count() - removed)) {
       return false;
     }
-    long room = Math.min(MAX_KEPT_BYTES, run.limits().maxReadBytes() / 2) - keyspace.writtenBytes();
+    long maxBytes = run.limits().parts() == CommandLimits.Parts.SMALL ? MAX_KEPT_BYTES_OF_A_PART : MAX_KEPT_BYTES;
+    long room = Math.min(maxBytes, run.limits().maxReadBytes() / 2) - keyspace.writtenBytes();
     return keyspace.purge(key, kept.get(), removed > 0 ? room : Math.min(KEPT_BYTES_FOR_TOMBSTONE * all, room));
   }
 

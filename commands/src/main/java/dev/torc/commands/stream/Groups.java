@@ -2,6 +2,7 @@ package dev.torc.commands.stream;
 
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The commands on consumer groups. A further attempt of a waiting read writes only if it delivers entries. */
 record Groups(CommandRun run) {
@@ -82,6 +84,10 @@ record Groups(CommandRun run) {
     if (group.isEmpty()) {
       return RespValue.ZERO;
     }
+    if (run.limits().isInParts() && removesFullPart(stream, group.get(), destroy.group())) {
+      run.leave(new Rest(0, Optional.empty()));
+      return RespValue.ONE;
+    }
     var writes = stream.inBulk();
     for (var span : Layout.contentsOf(destroy.group())) {
       stream.list(span, false).forEach(element -> writes.remove(element.name()));
@@ -90,6 +96,23 @@ record Groups(CommandRun run) {
     stream.remove(Layout.group(destroy.group()));
     stream.emit("xgroup-destroy");
     return RespValue.ONE;
+  }
+
+  /** The pending entries go before their consumers, so the group is valid between the parts. */
+  private boolean removesFullPart(OpenStream stream, OpenGroup group, Bytes name) {
+    int room = run.limits().maxPartElements() - releasePart(group, group.pending(StreamId.ZERO, StreamId.LAST, false));
+    var consumers = stream.list(Layout.consumers(name), false).limit(room)
+        .map(consumer -> run.counted(consumer.name())).toList();
+    consumers.forEach(stream::remove);
+    return consumers.size() == room;
+  }
+
+  /** Releases as many as one part takes, and returns their number. */
+  private int releasePart(OpenGroup group, Stream<Layout.Pending> pending) {
+    var some = pending.limit(run.limits().maxPartElements()).map(group::counted).toList();
+    some.forEach(group::release);
+    group.save();
+    return some.size();
   }
 
   private RespValue createConsumer(StreamCommand.CreateConsumer create) {
@@ -108,8 +131,14 @@ record Groups(CommandRun run) {
     if (group.consumer(delete.consumer()).isEmpty()) {
       return RespValue.ZERO;
     }
+    int released = run.limits().isInParts()
+        ? releasePart(group, group.pendingOf(delete.consumer(), StreamId.ZERO, StreamId.LAST))
+        : 0;
+    if (released == run.limits().maxPartElements()) {
+      run.leave(new Rest(released, Optional.empty()));
+      return RespValue.integer(released);
+    }
     var writes = stream.inBulk();
-    int released = 0;
     for (var each = group.pendingOf(delete.consumer(), StreamId.ZERO, StreamId.LAST).iterator(); each.hasNext();) {
       writes.remove(Layout.pending(delete.group(), each.next().id()));
       released++;

@@ -7,6 +7,7 @@ import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.BulkWrite;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
@@ -176,6 +177,12 @@ final class OpenStream {
     boolean isOneWrite = firstId().isAfter(header.reusedId())
         && run.keyspace().trim(key, Layout.entry(firstId), Layout.entry(idAt(count - 1L)), count);
     if (!isOneWrite) {
+      if (count > run.limits().maxPartElements()) {
+        count = run.limits().maxPartElements();
+        if (!trimming.isApproximate()) {
+          run.leave(new Rest(count, Optional.empty()));
+        }
+      }
       var writes = inBulk();
       list(Layout.ENTRIES, false).limit(count).forEach(entry -> writes.remove(entry.name()));
       writes.finish();

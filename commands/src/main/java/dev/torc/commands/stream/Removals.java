@@ -1,6 +1,7 @@
 package dev.torc.commands.stream;
 
 import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
@@ -8,6 +9,7 @@ import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Removes entries with regard to the groups of their stream, as {@link References} describes it. */
 final class Removals {
@@ -61,10 +63,16 @@ final class Removals {
         .filter(id -> !isUnacknowledged(id)).limit(wanted).iterator();
     var writes = stream.inBulk().uncounted();
     int removed = 0;
-    for (; ids.hasNext(); removed++) {
+    int maxRemoved = run.limits().isInParts()
+        ? Math.max(1, run.limits().maxPartElements() / (1 + groups.size()))
+        : Integer.MAX_VALUE;
+    for (; removed < maxRemoved && ids.hasNext(); removed++) {
       var id = ids.next();
       groups.forEach(group -> group.pending(id).ifPresent(pending -> group.release(pending, writes::remove)));
       writes.remove(Layout.entry(id));
+    }
+    if (ids.hasNext() && !trimming.isApproximate()) {
+      run.leave(new Rest(removed, Optional.empty()));
     }
     writes.finish();
     groups.forEach(OpenGroup::save);

@@ -144,6 +144,7 @@ public record Hashes(CommandRun run) {
     var results = new ArrayList<Long>();
     var written = new TreeSet<Bytes>();
     for (var name : names) {
+      writes.checkSize();
       boolean isWritten = written.contains(name);
       var field = hash.find(name).filter(it -> !isWritten || !run.hasPassed(millis));
       if (field.isEmpty()) {
@@ -172,6 +173,7 @@ public record Hashes(CommandRun run) {
     var results = new ArrayList<Long>();
     var written = new TreeSet<Bytes>();
     for (var name : names) {
+      writes.checkSize();
       var field = hash.find(name);
       if (field.isEmpty()) {
         results.add(HashCommand.Persist.NO_FIELD);

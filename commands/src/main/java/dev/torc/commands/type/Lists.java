@@ -5,7 +5,9 @@ import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.collection.PositionSearch;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.ListCommand;
@@ -183,9 +185,15 @@ public record Lists(CommandRun run) {
       list.onChanged("ltrim");
       return RespValue.OK;
     }
+    int left = Math.min(kept.from(count), run.limits().maxPartElements());
+    int right = Math.min(count - kept.to(count), run.limits().maxPartElements() - left);
+    if (count - left - right > kept.to(count) - kept.from(count)) {
+      run.leave(new Rest(left + right, Optional.of(new IndexRange(kept.start() + (kept.start() < 0 ? right : -left),
+          kept.stop() + (kept.stop() < 0 ? right : -left)))));
+    }
     var writes = list.inBulk();
-    list.fromEnd(false, 0).limit(kept.from(count)).forEach(item -> writes.remove(item.name()));
-    list.fromEnd(true, 0).limit((long) count - kept.to(count)).forEach(item -> writes.remove(item.name()));
+    list.fromEnd(false, 0).limit(left).forEach(item -> writes.remove(item.name()));
+    list.fromEnd(true, 0).limit(right).forEach(item -> writes.remove(item.name()));
     writes.finish();
     list.onChanged("ltrim");
     return RespValue.OK;

@@ -4,7 +4,9 @@ import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.collection.MemberRange;
 import dev.torc.protocol.collection.Selection;
 import dev.torc.protocol.collection.StoredScore;
@@ -52,6 +54,10 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     long bytes = 0;
     boolean mayPurge = true;
     for (var each = members(range).iterator(); each.hasNext();) {
+      if (writes.isFull()) {
+        run.leave(rest(range, removed));
+        break;
+      }
       var name = each.next().name();
       removed++;
       bytes += name.size();
@@ -71,6 +77,13 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
       set.onChanged(event);
     }
     return removed;
+  }
+
+  private static Rest rest(MemberRange range, int removed) {
+    return new Rest(removed, range instanceof MemberRange.ByIndex(var ranks)
+        ? Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? removed : 0),
+            ranks.stop() - (ranks.stop() < 0 ? 0 : removed)))
+        : Optional.empty());
   }
 
   private Stream<KeyElement> members(MemberRange range) {

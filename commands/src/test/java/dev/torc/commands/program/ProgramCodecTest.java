@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.collection.IndexRange;
@@ -34,6 +35,13 @@ class ProgramCodecTest {
     assertThat(HexFormat.of().formatHex(request.encoded().array())).isEqualTo(
         "ac0207014b0401020101770501030177feffffffffffffffff0103000201770001017301660102017700"
             + "0002000000030201770000000004020177000000000601770101730177");
+    assertThat(ProgramRequest.decode(request.encoded())).isEqualTo(request);
+  }
+
+  @Test
+  void aPartHasTheBytesOfFormatSeven() {
+    var request = new ProgramRequest(0, 0, EventClasses.NONE, List.of(Program.of(0, new Program.Part(WORDS))));
+    assertThat(HexFormat.of().formatHex(request.encoded().array())).isEqualTo("00000001000000070201770000");
     assertThat(ProgramRequest.decode(request.encoded())).isEqualTo(request);
   }
 

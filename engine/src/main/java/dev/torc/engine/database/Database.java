@@ -55,6 +55,8 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   /** Superseded values are reclaimed below this multiple of the free space at which values are refused. */
   private static final int RECLAIMED_BEFORE = 2;
+  /** The log holds so many memtables at most. */
+  private static final int LOGGED_MEMTABLES = 4;
 
   private final EngineConfig config;
   private final DataDirectory directory;
@@ -76,8 +78,8 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private volatile ProofState proof = ProofState.NONE;
   private volatile long usedBytes;
   private volatile HintQuota hintQuota = HintQuota.UNLIMITED;
+  private volatile long keptBytes;
   private volatile long keepsUntilMillis = Long.MIN_VALUE;
-  private volatile long defersUntilMillis = Long.MIN_VALUE;
   private volatile long holdsUntilMillis = Long.MIN_VALUE;
 
   private Database(EngineConfig config, EngineHost host) {
@@ -220,14 +222,6 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     keepsUntilMillis = now().steadyMillis() + millis;
   }
 
-  public void deferLargeBatches(long millis) {
-    defersUntilMillis = now().steadyMillis() + millis;
-  }
-
-  public boolean defersLargeBatches() {
-    return now().steadyMillis() < defersUntilMillis || holdsVotes();
-  }
-
   /** For this time the ledger votes for no batch. */
   public void holdVotes(long millis) {
     holdsUntilMillis = now().steadyMillis() + millis;
@@ -245,6 +239,25 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   /** With less free space, deletions are refused too. */
   public long reserveBytes() {
     return refusal.reserveBytes();
+  }
+
+  /** Whether records of this size fit above the reserve. */
+  public boolean hasRoom(long bytes) {
+    try {
+      return space.usableBytes() >= freeBytesFor(bytes);
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
+
+  /** Values are refused if they would leave no room for records of this size. */
+  public void keepRoom(long bytes) {
+    keptBytes = bytes;
+  }
+
+  /** The latest records are also in the log. */
+  private long freeBytesFor(long recordBytes) {
+    return reserveBytes() + recordBytes + Math.min(recordBytes, LOGGED_MEMTABLES * config.memtableBytes());
   }
 
   /** Why deletions are refused too; null if they are accepted. */
@@ -403,7 +416,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
         open.room().onFree(usable);
         needed += open.room().neededBytes();
       }
-      refusal.look(usable, needed);
+      refusal.look(usable, Math.max(needed, freeBytesFor(keptBytes)));
       return usable < RECLAIMED_BEFORE * needed;
     } catch (IOException unknown) {
       LOG.debug("the free space of the disk cannot be read", unknown);

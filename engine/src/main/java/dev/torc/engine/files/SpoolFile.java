@@ -19,6 +19,8 @@ public final class SpoolFile implements Spool.Space {
   private static final Logger LOG = LoggerFactory.getLogger(SpoolFile.class);
   /** A channel copies each call through a native buffer of its size, which its thread then keeps. */
   private static final int CALL_BYTES = 64 << 10;
+  /** A replica stages and merges the same bytes. A spool that leaves no room for that ends early. */
+  private static final int FURTHER_COPIES = 3;
 
   private final FileChannel channel;
   private final FileStore disk;
@@ -45,7 +47,7 @@ public final class SpoolFile implements Spool.Space {
   @Override
   public long append(Bytes bytes) {
     try {
-      if (disk.getUsableSpace() - bytes.size() < reserveBytes) {
+      if (disk.getUsableSpace() - bytes.size() - FURTHER_COPIES * size < reserveBytes) {
         throw Spool.failure("the disk is nearly full after " + size + " bytes");
       }
       for (int done = 0; done < bytes.size();) {

@@ -105,6 +105,22 @@ class DiskRoomTest {
   }
 
   @Test
+  void valuesDoNotTakeTheRoomOfAMerge() {
+    var config = Scratch.config(mountPoint.resolve("data")).withLowSpaceBytes(6 << 20);
+    try (var database = Database.open(config, Scratch.host(Scratch.BOOT, 1))) {
+      assertThat(database.hasRoom(1 << 20)).isTrue();
+      assertThat(database.hasRoom(64 << 20)).isFalse();
+      database.keepRoom(64 << 20);
+      database.onSecond();
+      assertThat(database.state()).isEqualTo(DiskState.LOW_SPACE);
+      assertThat(database.refusalOfAll()).isNull();
+      database.keepRoom(0);
+      database.onSecond();
+      assertThat(database.state()).isEqualTo(DiskState.OK);
+    }
+  }
+
+  @Test
   void aCompactionThatMayNotFitDoesNotBegin() throws Exception {
     var config = Scratch.config(mountPoint.resolve("data")).withLowSpaceBytes(12 << 20);
     try (var database = Database.open(config, Scratch.host(Scratch.BOOT, 1))) {

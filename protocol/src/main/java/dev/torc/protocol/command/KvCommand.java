@@ -177,13 +177,14 @@ public sealed interface KvCommand extends Command {
    * The node votes on no batch for a moment, so that the copies of all nodes fit together.
    *
    * @param millis the longest time of the hold; 0 if the command names none
+   * @param id as that of {@link BackupFinish}
    */
-  record BackupHold(int millis) implements Backup {
+  record BackupHold(int millis, String id) implements Backup {
     public static final int MAX_MILLIS = 10_000;
   }
 
   /** Takes the copy of the database. */
-  record BackupTake() implements Backup {}
+  record BackupTake(String id) implements Backup {}
 
   /**
    * Ends the hold, and makes the copy available.

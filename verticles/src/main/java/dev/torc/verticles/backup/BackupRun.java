@@ -87,8 +87,10 @@ final class BackupRun {
       boolean isHeld = step == Step.HOLD || step == Step.TAKE;
       var order = new BackupOrder(id, name, archive.toString(), lease.name(), step, round.attempt(),
           view.format() > Format.SIXTH ? round.holdMillis() : 0, 0);
+      long askedMillis = nowMillis();
       for (var answer : ask(order, round::takesPart)) {
         var report = answer.progress;
+        round.onRoundTrip(report.node(), answer.atMillis - askedMillis);
         reports.put(report.node(), report);
         round.onProgress(report.node(), report.attempt(), report.steps(), report.isLate(), answer.atMillis);
         if (!report.failure().isEmpty()) {

@@ -119,13 +119,14 @@ final class CopyUpload implements Runnable {
     isPrepared = true;
     var whole = steps.wholeSlots();
     int holdMillis = advanceTo(Step.HOLD, number, false, whole).holdMillis();
+    var id = holdMillis == 0 ? "" : first.id();
     if (holdMillis == 0) {
       steps.hold();
     } else {
-      steps.hold(holdMillis);
+      steps.hold(holdMillis, id);
     }
     advanceTo(Step.TAKE, number, false, whole);
-    boolean isLate = !steps.take();
+    boolean isLate = !steps.take(id);
     var stillWhole = steps.wholeSlots();
     return advanceTo(Step.UPLOAD, number, isLate,
         SlotSet.where(slot -> whole.contains(slot) && stillWhole.contains(slot)));

@@ -183,6 +183,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   @Override
+  public int format() {
+    return coordinator.format();
+  }
+
+  @Override
   public boolean reachesMajority(Key key) {
     return coordinator.reachesMajority(key, clock.now());
   }

@@ -1,7 +1,6 @@
 package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
-import dev.torc.cluster.commit.execution.Lane;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -75,7 +74,7 @@ final class ExecutorThread implements AutoCloseable {
       engine.ledger().beforeRound();
       round.run(interpreter,
           look -> round.isRemote(look.key()) ? askReplicas(look, round.lane().mostMillis()) : readOwn(look),
-          key -> engine.shardOf(key.slot()).isCold(key), endOf(round.lane()));
+          key -> engine.shardOf(key.slot()).isCold(key), endOf(round));
       return Optional.empty();
     } catch (RuntimeException | StackOverflowError fault) {
       LOG.error("a round of ordered commands ended with an exception, and wrote nothing", fault);
@@ -89,11 +88,12 @@ final class ExecutorThread implements AutoCloseable {
   }
 
   /** A short round counts CPU time. Otherwise a busy node would run one request for each batch, however many wait. */
-  private BooleanSupplier endOf(Lane lane) {
-    long endNanos = SystemClock.nanos() + TimeUnit.MILLISECONDS.toNanos(lane.mostMillis());
+  private BooleanSupplier endOf(Round<?> round) {
+    var lane = round.lane();
+    long startNanos = SystemClock.nanos();
     var waits = ThreadWaits.begin();
     return () -> {
-      long lateNanos = SystemClock.nanos() - endNanos;
+      long lateNanos = SystemClock.nanos() - startNanos - TimeUnit.MILLISECONDS.toNanos(round.maxMillis());
       return thread.isShutdown() || (lateNanos > 0 && (lane.isAside() || lateNanos > waits.nanos(MAX_WAIT_MILLIS)));
     };
   }

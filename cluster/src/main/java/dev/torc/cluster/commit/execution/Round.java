@@ -268,6 +268,11 @@ public final class Round<J> {
     return lane;
   }
 
+  /** When its run must end. Spilled writes take as long again to reach the replicas. */
+  public long maxMillis() {
+    return spool == null ? lane.mostMillis() : lane.mostMillis() / 2;
+  }
+
   /** Present if its only request has spilled. The caller must release it, whatever has become of the run. */
   public Optional<Spool> spool() {
     return Optional.ofNullable(spool);

@@ -43,6 +43,8 @@ final class Execution extends CompositeCoordination {
   /** A request that has waited so long for a long one asks for the time of long work. */
   private static final long SHORT_WAIT_MILLIS = 200;
 
+  /** An attempt is slow if it takes more than this part of the request's time. */
+  private static final int SLOW_ATTEMPT_PARTS = 8;
   private static final int MOST_CLAIMED = 64;
   private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
       "the other replicas answer the executor late or not at all");
@@ -137,6 +139,9 @@ final class Execution extends CompositeCoordination {
 
   /** When it has arrived, or has failed last, in steady time. */
   private long triedSinceMillis;
+  private long lastRunMillis;
+  /** The longest time that one of its attempts has needed for its run and its pieces. */
+  private long maxWorkMillis;
 
   /** When it has arrived, or has met its last conflict, in steady time. */
   private long overtakenMillis;
@@ -228,6 +233,13 @@ final class Execution extends CompositeCoordination {
     }
     spend(Spent.executing(toMillis - fromMillis));
     queuedMillis = toMillis;
+    lastRunMillis = toMillis - fromMillis;
+    maxWorkMillis = Math.max(maxWorkMillis, lastRunMillis);
+  }
+
+  /** A majority has taken its pieces for this time. */
+  void onStaged(long millis) {
+    maxWorkMillis = Math.max(maxWorkMillis, lastRunMillis + millis);
   }
 
   /**
@@ -553,13 +565,29 @@ final class Execution extends CompositeCoordination {
     return asks;
   }
 
+  /** Whether its writes use up its time. Many quick attempts fail for another reason, which more time does not mend. */
+  private boolean isSlowForItsSize() {
+    return hasSpilled && !mayBeApplied && stage != Stage.IN_BATCH
+        && (failures == 0 || maxWorkMillis > request.leftMillis() / SLOW_ATTEMPT_PARTS);
+  }
+
+  /** Whether it has spilled, and a further attempt would not end in its time. */
+  boolean lacksTimeForRetry(EventContext context) {
+    return isSlowForItsSize() && maxWorkMillis > leftMillis(context);
+  }
+
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
   void onRanTooLong(EventContext context) {
     if ((isAside || hasMetLongWork) && isOnTrial() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_LONG_WORK, context);
     } else if (mayTakeLonger() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
-    } else if (failures > 0 || !asksForLongestTime(context)) {
+    } else if (isSlowForItsSize()) {
+      if (!asksForLongestTime(context)) {
+        refuse(new Outcome.Refused(Outcome.Reason.TOO_LARGE, "the command cannot write all" + within(context)),
+            context);
+      }
+    } else {
       if (isAside && callsScripts && !request.mayTakeLonger()) {
         context.announce(Effect.Event.SCRIPT_OVERDUE);
       }

@@ -251,6 +251,14 @@ public final class Executor {
     }
   }
 
+  /**
+   * A replica counts the elements of the key, as after a large trim of a stream. Its requests get the time for that.
+   */
+  void onCounting(Key key, EventContext context) {
+    byId.values().stream().filter(it -> it.stage == Execution.Stage.UNDER_WAY && it.keys.contains(key)).toList()
+        .forEach(it -> it.onLongWait(false, context));
+  }
+
   /** A long request holds its keys no longer. */
   void onKeysFreed() {
     hasNews = true;

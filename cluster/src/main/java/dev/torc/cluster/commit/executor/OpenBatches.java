@@ -90,10 +90,22 @@ final class OpenBatches {
     if (draft.pieces.isEmpty()) {
       commit(draft, header, Collections.emptyMap(), context);
     } else {
-      draft.spool().ifPresent(Spool::retain);
-      context.open(new StagingCoordination(draft, header, draft.leftMillis(context),
-          (refusals, later) -> commit(draft, header, refusals, later)));
+      stage(draft, header, context);
     }
+  }
+
+  private void stage(Draft draft, BatchHeader header, EventContext context) {
+    draft.spool().ifPresent(Spool::retain);
+    long leftMillis = draft.leftMillis(context);
+    // A command that has spilled keeps time to ask for more, or to begin in parts.
+    long timeoutMillis = draft.spool().isPresent() ? Math.ceilDiv(2 * leftMillis, 3) : leftMillis;
+    long startMillis = context.now().steadyMillis();
+    context.open(new StagingCoordination(draft, header, timeoutMillis, (refusals, later) -> {
+      if (draft.hasMajorities(node -> header.voters().contains(node) && !refusals.containsKey(node))) {
+        draft.jobs.getFirst().id().onStaged(later.now().steadyMillis() - startMillis);
+      }
+      commit(draft, header, refusals, later);
+    }));
   }
 
   private void commit(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, EventContext context) {

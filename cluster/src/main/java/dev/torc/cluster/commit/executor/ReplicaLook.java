@@ -68,6 +68,7 @@ final class ReplicaLook extends Coordination {
       ended.accept(Optional.of(seen), context);
     } else if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
       context.ask(this, replica, step);
+      executor.onCounting(step.key(), context);
     } else {
       onLate(context);
     }

@@ -135,8 +135,12 @@ final class Retries {
       } else {
         execution.onApplied();
       }
+    } else if (votes.lacksDisks() && votes.lacksRoom && !draft.pieces.isEmpty()) {
+      execution.refuse(new Outcome.Refused(Outcome.Reason.TOO_LARGE, votes.failure.orElseThrow().reason()), context);
     } else if (votes.lacksDisks() && execution.runsAlone && draft.jobs.size() == 1) {
       execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
+    } else if (execution.lacksTimeForRetry(context)) {
+      execution.onRanTooLong(context);
     } else if (votes.wereHeldBack() && execution.mayTakeLonger()
         && execution.leftMillis(context) < context.config().timeoutMillis()) {
       // The hold of a slow cluster may outlast the request.

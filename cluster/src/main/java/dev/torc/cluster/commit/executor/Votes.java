@@ -27,6 +27,8 @@ final class Votes {
   /** The replicas that hold another state than the executor has read. */
   final List<NodeId> differing = new ArrayList<>(0);
   long fenceMillis;
+  /** Whether one of the full disks may take a smaller batch. */
+  boolean lacksRoom;
 
   /** Why a replica has not voted, if that was not for a key. */
   Optional<StoreAnswer.Failed> failure = Optional.empty();
@@ -60,6 +62,7 @@ final class Votes {
       case BatchAnswer.Fenced it -> fenceMillis = Math.max(fenceMillis, it.stampMillis());
       case StoreAnswer.Failed it -> {
         failure = failure.filter(StoreAnswer.Failed::isOfDisk).or(() -> Optional.of(it));
+        lacksRoom |= it.equals(BatchAnswer.NO_ROOM);
         fullDisks.addAll(it.cause() == StoreAnswer.Cause.DISK ? List.of(node) : List.of());
       }
       default -> {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.ledger;
 
 import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
@@ -14,8 +15,18 @@ import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/** Which batches a disk takes. One that is nearly full takes those that free more than they store. */
-record DiskRoom(LedgerStore store) {
+/**
+ * Which batches a disk takes. One that is nearly full takes those that free more than they store.
+ *
+ * <p>
+ * The reserve of a disk covers the merge of a small batch. That of a large one takes many writes, and must not stop
+ * between them. So no piece and no batch is taken unless room remains for the merge of all staged pieces.
+ */
+record DiskRoom(LedgerStore store, StagedPieces staged) {
+  /** The name of an element is in its record, in the order of its collection, and in the queue of expiry or reaping. */
+  private static final int COPIES_OF_A_NAME = 3;
+  /** What these rows take apart from names and value. */
+  private static final int ROWS_BYTES = 128;
 
   /** What a record takes apart from its name and its value. */
   private static final int RECORD_BYTES = 32;
@@ -24,8 +35,32 @@ record DiskRoom(LedgerStore store) {
   private static final int SAMPLE = 16;
 
   Optional<StoreAnswer> refusal(List<KeyPart> parts) {
+    return refusal(parts, staged.unmergedBytes());
+  }
+
+  Optional<StoreAnswer> refusalOfPiece(List<KeyPart> parts) {
+    return refusal(parts, staged.unmergedBytes() + mergeBytes(parts));
+  }
+
+  private Optional<StoreAnswer> refusal(List<KeyPart> parts, long neededBytes) {
     return store.refusal(true).flatMap(why -> frees(parts) ? store.refusal(false) : Optional.of(why))
-        .map(why -> new StoreAnswer.Failed(StoreAnswer.Cause.DISK, why));
+        .<StoreAnswer>map(why -> new StoreAnswer.Failed(StoreAnswer.Cause.DISK, why))
+        .or(() -> neededBytes == 0 || store.hasRoom(neededBytes) ? Optional.empty() : Optional.of(BatchAnswer.NO_ROOM));
+  }
+
+  /** A generous estimate of what their merge adds to the tables. Removed data frees its space only later. */
+  static long mergeBytes(List<KeyPart> parts) {
+    long bytes = 0;
+    for (var part : parts) {
+      if (part.isWritten()) {
+        long keyBytes = part.key().bytes().size();
+        bytes += ROWS_BYTES + COPIES_OF_A_NAME * keyBytes + part.writes().valueBytes();
+        for (var element : part.writes().elements()) {
+          bytes += ROWS_BYTES + keyBytes + (long) COPIES_OF_A_NAME * element.id().size();
+        }
+      }
+    }
+    return bytes;
   }
 
   static boolean isRefusal(StoreAnswer answer) {

@@ -85,7 +85,7 @@ public final class Ledger<T> {
   private final Voting voting;
   private final Outcomes outcomes;
 
-  /** Votes and checks that wait for a task on their keys. */
+  /** Votes and checks that {@link #mustWait}. */
   private List<Asked<T>> deferred = new ArrayList<>();
   private long deferredBytes;
 
@@ -157,9 +157,9 @@ public final class Ledger<T> {
     return tasks.size() > 0;
   }
 
-  /** Whether a large batch is staged or being merged. */
-  public boolean hasPieces() {
-    return !staged.isEmpty();
+  /** The committed batches of which some pieces are merged, and others not yet. */
+  public List<Long> halfMerged() {
+    return staged.halfMerged();
   }
 
   public LedgerFigures figures() {
@@ -275,9 +275,13 @@ public final class Ledger<T> {
 
   /**
    * The next batch of a key follows the outcome of the last one at once. It must not meet that lock, whether the last
-   * one is being merged or still voted on.
+   * one is being merged or still voted on. A large batch waits for the end of a backup's hold, because a refusal would
+   * cost it all its work.
    */
   private boolean mustWait(BatchStep step) {
+    if (step instanceof BatchStep.PrepareStaged && store.holdsVotes() && staged.has(batchOf(step).header().id())) {
+      return true;
+    }
     if (tasks.size() == 0) {
       return false;
     }

@@ -37,6 +37,14 @@ public interface LedgerStore {
   /** Why the disk takes no writes of this kind. */
   Optional<String> refusal(boolean storesValue);
 
+  /** Whether the disk can store records of this size above its reserve. */
+  default boolean hasRoom(long bytes) {
+    return true;
+  }
+
+  /** From now on, the store refuses values that would leave no room for records of this size. */
+  default void keepRoom(long bytes) {}
+
   /** The ring by which the store refuses steps of earlier epochs. */
   Ring ring();
 
@@ -59,9 +67,4 @@ public interface LedgerStore {
 
   /** Whether a backup forbids votes. Otherwise one copy could show a batch, and another copy lack a part of it. */
   boolean holdsVotes();
-
-  /** Whether a backup is about to begin, or has begun. It could not wait for the end of a further large batch. */
-  default boolean defersLargeBatches() {
-    return holdsVotes();
-  }
 }

@@ -48,7 +48,7 @@ final class Outcomes {
     this.entries = entries;
     this.staged = staged;
     this.tasks = tasks;
-    this.room = new DiskRoom(store);
+    this.room = new DiskRoom(store, staged);
   }
 
   boolean hasStalled() {

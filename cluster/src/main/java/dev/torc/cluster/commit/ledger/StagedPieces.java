@@ -10,13 +10,14 @@ import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
@@ -43,9 +44,13 @@ final class StagedPieces {
   private final KeyLocks locks;
   private final Entries entries;
   private final Map<Long, Staged> batches = new LinkedHashMap<>();
+  /** The rows of dropped batches that the disk has not deleted yet. */
+  private final List<LedgerStore.Row> dropped = new ArrayList<>();
 
   private static final class Staged {
-    private final NavigableSet<Integer> numbers = new TreeSet<>();
+    /** The {@link DiskRoom#mergeBytes} of each piece, by its number. */
+    private final NavigableMap<Integer, Long> pieces = new TreeMap<>();
+    private long unmergedBytes;
     private final BitSet slots = new BitSet();
     private final BitSet writtenSlots = new BitSet();
     private HashedKeys keys = new HashedKeys();
@@ -53,12 +58,18 @@ final class StagedPieces {
     private int lastMerged = -1;
     /** Whether the last attempt to merge a piece has succeeded. */
     private boolean isMerging;
+
+    private void add(int number, List<KeyPart> parts) {
+      long bytes = DiskRoom.mergeBytes(parts);
+      unmergedBytes += pieces.putIfAbsent(number, bytes) == null ? bytes : 0;
+    }
   }
 
   StagedPieces(LedgerStore store, KeyLocks locks, Entries entries) {
     this.store = store;
     this.locks = locks;
     this.entries = entries;
+    store.keepRoom(0);
   }
 
   static boolean isRow(Bytes name) {
@@ -68,11 +79,18 @@ final class StagedPieces {
   void load(Bytes name, Bytes value) {
     var in = new ByteReader(name.array(), 1, name.size());
     long id = in.i64();
-    batches.computeIfAbsent(id, first -> new Staged()).numbers.add(in.i32());
-    lock(id, BatchCodec.readPiece(value));
+    var parts = BatchCodec.readPiece(value);
+    batches.computeIfAbsent(id, first -> new Staged()).add(in.i32(), parts);
+    lock(id, parts);
+    store.keepRoom(unmergedBytes());
   }
 
-  boolean isEmpty() { return batches.isEmpty(); }
+  /** The room that the merge of all pieces still needs. */
+  long unmergedBytes() {
+    return batches.isEmpty() ? 0 : batches.values().stream().mapToLong(staged -> staged.unmergedBytes).sum();
+  }
+
+  boolean isEmpty() { return batches.isEmpty() && dropped.isEmpty(); }
 
   boolean has(long id) {
     return batches.containsKey(id);
@@ -81,13 +99,15 @@ final class StagedPieces {
   /** Whether the batch may get further pieces. If so, it stays for some more seconds. */
   boolean admits(long id, Moment now) {
     boolean admits = entries.find(id) == null && (has(id) ? isFresh(id, now) : batches.size() < MOST_BATCHES);
+    // A late deletion must not hit the rows of new pieces.
+    admits &= has(id) || dropped.stream().noneMatch(row -> batchOf(row.name()) == id);
     if (admits) {
       batches.computeIfAbsent(id, first -> new Staged()).untilMillis = now.steadyMillis() + SILENT_MILLIS;
     }
     return admits;
   }
 
-  /** The batch is decided without this replica's vote. So no vote may follow, and its keys become free. */
+  /** The batch gets no vote of this replica, and its keys become free. */
   void abandon(long id) {
     if (has(id)) {
       batches.get(id).untilMillis = Long.MIN_VALUE;
@@ -116,18 +136,19 @@ final class StagedPieces {
         .toList());
   }
 
-  Optional<StoreAnswer.Failed> write(BatchStep.Stage piece) {
+  Optional<StoreAnswer.Failed> write(BatchStep.Stage piece, List<KeyPart> parts) {
     var failure = store
         .write(List.of(new LedgerStore.Row(name(piece.batch(), piece.number()), Optional.of(piece.parts()))));
     if (failure.isEmpty()) {
-      batches.get(piece.batch()).numbers.add(piece.number());
+      batches.get(piece.batch()).add(piece.number(), parts);
+      store.keepRoom(unmergedBytes());
     }
     return failure;
   }
 
   /** How many pieces of the batch a vote may rely on. */
   int count(long id, Moment now) {
-    return has(id) && isFresh(id, now) ? batches.get(id).numbers.size() : 0;
+    return has(id) && isFresh(id, now) ? batches.get(id).pieces.size() : 0;
   }
 
   IntStream slots(long id) {
@@ -135,7 +156,13 @@ final class StagedPieces {
   }
 
   boolean hasUnmerged(long id) {
-    return has(id) && batches.get(id).numbers.higher(batches.get(id).lastMerged) != null;
+    return has(id) && batches.get(id).pieces.higherKey(batches.get(id).lastMerged) != null;
+  }
+
+  List<Long> halfMerged() {
+    return batches.isEmpty()
+        ? List.of()
+        : batches.keySet().stream().filter(id -> batches.get(id).lastMerged >= 0 && hasUnmerged(id)).toList();
   }
 
   boolean isMerging(long id) {
@@ -145,14 +172,18 @@ final class StagedPieces {
   /** Merges the next piece of a committed batch. Returns why it has not. */
   Optional<StoreAnswer> mergeNext(long id) {
     var staged = batches.get(id);
-    int number = staged.numbers.higher(staged.lastMerged);
+    int number = staged.pieces.higherKey(staged.lastMerged);
     var row = store.read(name(id, number));
     var commits = BatchCodec.readPiece(row.orElse(Bytes.EMPTY)).stream().filter(KeyPart::isWritten)
         .<StoreStep>map(part -> new StoreStep.Commit(part.key(), part.writes())).toList();
     var failure = row.isEmpty()
         ? Optional.<StoreAnswer>of(UNREADABLE)
         : store.perform(commits).stream().filter(StoreAnswer.Failed.class::isInstance).findFirst();
-    staged.lastMerged = failure.isEmpty() ? number : staged.lastMerged;
+    if (failure.isEmpty()) {
+      staged.lastMerged = number;
+      staged.unmergedBytes -= staged.pieces.get(number);
+      store.keepRoom(unmergedBytes());
+    }
     staged.isMerging = failure.isEmpty() && hasUnmerged(id);
     return failure;
   }
@@ -161,12 +192,19 @@ final class StagedPieces {
   void dropUnneeded(Moment now) {
     for (long id : List.copyOf(batches.keySet())) {
       if (entries.find(id) == null ? !isFresh(id, now) : !entries.isLocking(id)) {
-        // Rows that cannot be deleted now are dropped after the next start.
-        store.write(batches.remove(id).numbers.stream()
-            .map(number -> new LedgerStore.Row(name(id, number), Optional.empty())).toList());
+        batches.remove(id).pieces.keySet()
+            .forEach(number -> dropped.add(new LedgerStore.Row(name(id, number), Optional.empty())));
+        store.keepRoom(unmergedBytes());
         publish();
       }
     }
+    if (!dropped.isEmpty() && store.write(dropped).isEmpty()) {
+      dropped.clear();
+    }
+  }
+
+  private static long batchOf(Bytes name) {
+    return new ByteReader(name.array(), 1, name.size()).i64();
   }
 
   private static Bytes name(long id, int number) {

@@ -66,7 +66,7 @@ final class Voting {
     this.staged = staged;
     this.tasks = tasks;
     this.forgetting = forgetting;
-    this.room = new DiskRoom(store);
+    this.room = new DiskRoom(store, staged);
   }
 
   Set<Long> tested() {
@@ -92,13 +92,10 @@ final class Voting {
 
   StoreAnswer claimForLong(BatchStep.Claim claim, Moment now) {
     claims.put(claim, Conflict.Kind.LONG, now);
-    // The claim of a copy has no time. It would hold up the writers of its source while it waits.
-    boolean isDeferred = store.defersLargeBatches() && claim.deadlineMillis() != 0;
     var conflicts = new ArrayList<Conflict>(0);
     for (var key : claim.keys()) {
       locks.onContended(key, now);
-      if (!locks.wideBatches(key).isEmpty() || isDeferred
-          || claims.objection(claim.executor(), key, now).isPresent()) {
+      if (!locks.wideBatches(key).isEmpty() || claims.objection(claim.executor(), key, now).isPresent()) {
         conflicts.add(new Conflict(key, Conflict.Kind.LONG, key.slot()));
       } else if (locks.isLockedForWrite(key)) {
         conflicts.add(new Conflict(key, Conflict.Kind.BUSY, key.slot()));
@@ -171,21 +168,21 @@ final class Voting {
     } catch (MalformedException damaged) {
       return UNSTAGED;
     }
-    if (!staged.has(piece.batch()) && store.defersLargeBatches()) {
-      return new BatchAnswer.Conflicting(
-          parts.stream().limit(1).map(it -> new Conflict(it.key(), Conflict.Kind.LONG, it.anchor())).toList());
-    }
     if (!staged.admits(piece.batch(), now)) {
       return UNSTAGED;
     }
-    var objection = unfit(parts, piece.epoch(), store).or(() -> room.refusal(parts))
+    var objection = unfit(parts, piece.epoch(), store).or(() -> room.refusalOfPiece(parts))
         .or(() -> lockedByOthers(parts, piece.batch(), now));
+    if (objection.filter(DiskRoom::isRefusal).isPresent()) {
+      // Its room is needed at once, by the first part of the command.
+      staged.abandon(piece.batch());
+    }
     if (objection.isPresent() || parts.isEmpty()) {
       return objection.orElse(CONFIRMED);
     }
     staged.lock(piece.batch(), parts);
     var seen = store.perform(RecordTask.steps(RecordTask.Kind.LOOK, parts));
-    return difference(parts, seen, piece.isRepeated(), now).or(() -> staged.write(piece)).orElse(CONFIRMED);
+    return difference(parts, seen, piece.isRepeated(), now).or(() -> staged.write(piece, parts)).orElse(CONFIRMED);
   }
 
   /**

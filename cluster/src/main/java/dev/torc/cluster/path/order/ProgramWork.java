@@ -63,6 +63,7 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
     return switch (work) {
       case Program.Words it -> bytes(it.words());
       case Program.Retry it -> bytes(it.words());
+      case Program.Part it -> bytes(it.words());
       case Program.Call it -> bytes(it.keys()) + bytes(it.arguments());
       case Program.Watch it -> bytes(it.keys());
       case Program.Find it -> it.key().size();

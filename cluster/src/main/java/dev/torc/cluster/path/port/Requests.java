@@ -2,6 +2,7 @@ package dev.torc.cluster.path.port;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import java.util.List;
@@ -21,6 +22,11 @@ public interface Requests {
 
   /** Whether this node counts a majority of the key's replicas as up. */
   boolean reachesMajority(Key key);
+
+  /** The lowest format of all members. */
+  default int format() {
+    return Format.CURRENT;
+  }
 
   /** Counts an event for operators. */
   void announce(Effect.Event event);

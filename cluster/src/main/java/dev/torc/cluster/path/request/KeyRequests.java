@@ -84,6 +84,11 @@ public final class KeyRequests {
     shell.onSeen(hlc);
   }
 
+  /** As {@link Requests#format}. */
+  public int format() {
+    return shell.format();
+  }
+
   public ReadSizes sizes() {
     return sizes;
   }

@@ -258,14 +258,61 @@ class LedgerTest {
   }
 
   @Test
-  void beforeABackupOnlyANewLargeBatchWaits() {
-    var begun = staged(reading());
-    ledger.defersLargeBatches = true;
-    assertThat(stage(begun.header().id(), 1, reading())).isInstanceOf(StoreAnswer.Confirmed.class);
-    assertThat(ledger.ask(voteOn(begun, 2))).isEqualTo(YES);
-    end(begun, Verdict.ABORTED);
-    assertThat(conflict(stage(99, 0, writing()))).isEqualTo(Conflict.Kind.LONG);
+  void theVoteOnALargeBatchWaitsForTheEndOfAHold() {
+    ledger.holdsVotes = true;
+    assertThat(ledger.answers(voteOn(staged(writing()), 1))).isEmpty();
+    ledger.holdsVotes = false;
+    assertThat(ledger.answers()).containsExactly(YES);
+  }
+
+  @Test
+  void aBackupWaitsOnlyForAMergeThatHasBegun() {
+    var batch = staged(reading(), writing());
+    ledger.ask(voteOn(batch, 2));
+    assertThat(ledger.halfMerged()).isEmpty();
+    end(batch, Verdict.COMMITTED);
+    assertThat(ledger.halfMerged()).containsExactly(batch.header().id());
+    ledger.answers();
+    assertThat(ledger.halfMerged()).isEmpty();
+  }
+
+  @Test
+  void aPieceNeedsRoomForTheMergeOfAllPieces() {
+    var batch = staged(writing());
+    ledger.roomBytes = ledger.keptBytes;
+    assertThat(stage(batch.header().id(), 1, writing())).matches(DiskRoom::isRefusal);
+    assertThat(ledger.keptBytes).isZero();
     voted(writing());
+  }
+
+  @Test
+  void noYesIsGivenIfTheRoomForTheMergeHasGone() {
+    var batch = staged(writing());
+    ledger.roomBytes = ledger.keptBytes - 1;
+    assertThat(ledger.ask(voteOn(batch, 1))).matches(DiskRoom::isRefusal);
+  }
+
+  @Test
+  void theRoomOfAYesIsKeptUntilItsMergeAlsoAfterARestart() {
+    var batch = staged(writing());
+    assertThat(ledger.ask(voteOn(batch, 1))).isEqualTo(YES);
+    long keptBytes = ledger.keptBytes;
+    ledger.losePower();
+    assertThat(ledger.keptBytes).isPositive().isEqualTo(keptBytes);
+    end(batch, Verdict.COMMITTED);
+    assertThat(ledger.keptBytes).isZero();
+  }
+
+  @Test
+  void droppedPiecesAreDeletedWhenTheDiskTakesWritesAgain() {
+    int before = ledger.rows();
+    staged(writing());
+    ledger.refusesRows = true;
+    ledger.nowMillis += 8_000;
+    ledger.answers();
+    ledger.refusesRows = false;
+    ledger.answers();
+    assertThat(ledger.rows()).isEqualTo(before);
   }
 
   @Test

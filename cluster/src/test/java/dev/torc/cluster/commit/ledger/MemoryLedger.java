@@ -33,7 +33,9 @@ final class MemoryLedger implements LedgerStore {
   final MemoryReplicaStore records = new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(1));
   final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
   long nowMillis = 1_000_000;
-  boolean defersLargeBatches;
+  boolean holdsVotes;
+  long roomBytes = Long.MAX_VALUE;
+  long keptBytes;
   Wholeness wholeness = Wholeness.WHOLE;
   /** A slot that is whole in any case. */
   int wholeSlot = -1;
@@ -74,6 +76,14 @@ final class MemoryLedger implements LedgerStore {
   void restart() {
     ledger = new Ledger<>(this, locks, SKEW_MILLIS);
     rows.forEach((name, value) -> ledger.load(name, value, now()));
+  }
+
+  List<Long> halfMerged() {
+    return ledger.halfMerged();
+  }
+
+  int rows() {
+    return rows.size();
   }
 
   boolean hasEntries() {
@@ -165,12 +175,17 @@ final class MemoryLedger implements LedgerStore {
   public boolean isInDoubt() { return false; }
 
   @Override
-  public boolean defersLargeBatches() {
-    return defersLargeBatches;
+  public boolean hasRoom(long bytes) {
+    return bytes <= roomBytes;
+  }
+
+  @Override
+  public void keepRoom(long bytes) {
+    keptBytes = bytes;
   }
 
   @Override
   public boolean holdsVotes() {
-    return false;
+    return holdsVotes;
   }
 }

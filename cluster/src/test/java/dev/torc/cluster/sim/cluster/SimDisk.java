@@ -63,6 +63,8 @@ public final class SimDisk {
   private boolean flaky;
   private boolean isFull;
   boolean isNearlyFull;
+  /** Whether it answers the looks that wait in its queues as after a large trim of a stream. */
+  public boolean isCounting;
   /** The time of each batch and each sync; 0 if it is random. */
   private long fixedMillis;
   private boolean ignoresTail;
@@ -427,7 +429,9 @@ public final class SimDisk {
     if (EpochStep.isOutdated(asked, node.ring()) && cluster.mutant().comparesEpochs()) {
       return new StoreAnswer.Moved(node.ring().epoch());
     }
-    return performNow(EpochStep.within(asked));
+    return isCounting && EpochStep.within(asked) instanceof StoreStep.Look
+        ? new StoreAnswer.Failed(StoreAnswer.Cause.COUNTING, "the elements are being counted")
+        : performNow(EpochStep.within(asked));
   }
 
   /** The ledger and the executor borrow the store, so their steps do not wait in its queue. */

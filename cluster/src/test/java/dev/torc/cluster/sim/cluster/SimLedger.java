@@ -53,6 +53,8 @@ public final class SimLedger implements LedgerStore, LedgerState {
   private Ledger<Effect.Store> ledger;
   /** Changes when the process ends. */
   private long life;
+  /** What the disk has above its reserve. */
+  public long roomBytes = Long.MAX_VALUE;
   private long heldUntilMillis = Long.MIN_VALUE;
 
   SimLedger(SimCluster cluster, SimNode node, SimDisk disk) {
@@ -239,6 +241,11 @@ public final class SimLedger implements LedgerStore, LedgerState {
   @Override
   public Optional<String> refusal(boolean storesValue) {
     return disk.failsToWrite() || (storesValue && disk.isNearlyFull) ? Optional.of("the disk fails") : Optional.empty();
+  }
+
+  @Override
+  public boolean hasRoom(long bytes) {
+    return bytes <= roomBytes;
   }
 
   @Override

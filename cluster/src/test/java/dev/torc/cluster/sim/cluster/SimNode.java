@@ -612,7 +612,7 @@ public final class SimNode {
       round.run(cluster.interpreter(), look -> diskFor(round, look.key()).performNow(look),
           key -> cluster.isKeyCold(random),
           () -> round.lane().isAside()
-              ? millis > round.lane().mostMillis()
+              ? millis > round.maxMillis()
               : !cluster.isExact() && random.happens(0.05));
       cluster.batches().onRound(round);
     } catch (RuntimeException thrown) {
@@ -620,7 +620,7 @@ public final class SimNode {
       fault = thrown.toString();
     }
     var result = Optional.ofNullable(fault);
-    onOtherThread(Math.min(millis, round.lane().mostMillis()), () -> {
+    onOtherThread(Math.min(millis, round.maxMillis()), () -> {
       turn(loop, coordinator -> coordinator.onRound(round, result, moment()));
       loop.endTurn();
     });

@@ -12,7 +12,6 @@ import dev.torc.commands.program.ProgramLimits;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
-import dev.torc.commands.program.Rest;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.BigEndian;
@@ -96,8 +95,8 @@ public final class SimPrograms {
 
   private static final ProgramRunner RUNNER = runner(LIMITS);
   private static final ProgramRunner OF_SMALL_BATCHES = runner(LIMITS.withElements(3));
-  private static final ProgramHost HOST = new Host(Segmentation.NEVER);
-  private static final ProgramHost WITH_SEGMENTS = new Host(new Segmentation(3, 2, Long.MAX_VALUE));
+  private static final ProgramHost HOST = new Host(Segmentation.NEVER, true);
+  private static final ProgramHost WITH_SEGMENTS = new Host(new Segmentation(3, 2, Long.MAX_VALUE), true);
 
   /**
    * One run of a request.
@@ -182,6 +181,7 @@ public final class SimPrograms {
     return switch (work) {
       case Program.Words it ->
         CommandTable.find(it.words()).keyUses(it.words()).stream().map(use -> it.words().get(use.at()));
+      case Program.Part it -> keys(new Program.Words(it.words()));
       case Program.Call it -> it.keys().stream();
       case Program.Watch it -> it.keys().stream();
       case Program.Find it -> Stream.of(it.key());
@@ -194,6 +194,7 @@ public final class SimPrograms {
   public static boolean onlyReads(Program.Work work) {
     return switch (work) {
       case Program.Words it -> !CommandTable.find(it.words()).flags().contains("write");
+      case Program.Part it -> false;
       case Program.Call it -> it.isReadOnly();
       case Program.Transaction it -> it.steps().stream().allMatch(SimPrograms::onlyReads);
       default -> true;
@@ -232,17 +233,10 @@ public final class SimPrograms {
         mostBytes, OF_SMALL_BATCHES, HOST);
   }
 
-  /** As an executor of format 6, which runs only a part of this command. */
-  public static Interpreter leavingRest(String command, String part, Rest rest) {
-    return (program, keyspace, nowMillis, mostBytes) -> {
-      var request = ProgramRequest.decode(program);
-      if (!request.programs().getFirst().work().equals(step(command))) {
-        return run(program, keyspace, nowMillis, mostBytes);
-      }
-      var done = RUNNER.run(ProgramRequest.decode(request(part).program()), keyspace, nowMillis, mostBytes, HOST);
-      return reply(request, nowMillis, List.of(new ProgramResult(done.getFirst().reply(), false, Optional.of(rest),
-          List.of(), List.of(), List.of(), List.of(), List.of(), List.of())));
-    };
+  /** The same beside a member of format 6, where such a command runs in parts. */
+  public static Interpreter besideFormatSix() {
+    return (program, keyspace, nowMillis, mostBytes) -> run(ProgramRequest.decode(program), keyspace, nowMillis,
+        mostBytes, OF_SMALL_BATCHES, new Host(Segmentation.NEVER, false));
   }
 
   /** The limit shortens the replies of these two commands. */
@@ -303,7 +297,7 @@ public final class SimPrograms {
   }
 
   /** Time stands still, so no limit depends on the machine. */
-  private record Host(Segmentation segmentation) implements ProgramHost {
+  private record Host(Segmentation segmentation, boolean maySpill) implements ProgramHost {
     @Override
     public long nanos() {
       return 0;

@@ -6,12 +6,11 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.storage.BatchStep;
-import dev.torc.commands.program.Rest;
-import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -202,15 +201,94 @@ class SpilledCommandTest {
         "LINDEX k -1")).containsExactly(":14", "+OK", "$1 4", "$2 11");
   }
 
-  /** Such an executor removes three items, and leaves the others to further requests. */
-  @Test
-  void theRestThatAnExecutorOfFormatSixLeavesIsRemovedToo() {
-    begin(3, Large.LTRIM);
-    test.cluster.useInterpreter(SimPrograms.leavingRest("LTRIM k 5 -1", "LTRIM k 3 -1",
-        new Rest(3, Optional.of(new IndexRange(2, -1)))));
+  /** Sends the line as a client does, whose node finishes a command in parts. */
+  private String callInLine(String line) {
+    var replies = test.pipe(test.connect(nodes[0]).at(Level.STRONG), line);
+    for (int i = 0; i < 60_000 && replies.isEmpty(); i++) {
+      test.pass(10);
+    }
+    return replies.getFirst();
+  }
 
-    assertThat(test.call(test.connect(nodes[1]).at(Level.STRONG), "LTRIM k 5 -1", "LINDEX k 0"))
-        .containsExactly("+OK", "$1 6");
+  /** The ids of the batches without pieces, from now on. */
+  private Set<Long> watchSmallBatches() {
+    var ids = new TreeSet<Long>();
+    test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare it
+        && ids.add(it.batch().header().id()));
+    return ids;
+  }
+
+  private void assertEndsInParts(Large large, String line) {
+    var parts = watchSmallBatches();
+    assertThat(callInLine(line)).isEqualTo(reply);
+    assertThat(parts).hasSizeGreaterThan(1);
+    assertThat(call(nodes[2], large.read)).isEqualTo(after);
+    assertThat(test.cluster.spools().open()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void itRunsInPartsIfTheReplicasHaveNoRoomForItsMerge(Large large) {
+    begin(3, large);
+    test.cluster.nodes().forEach(node -> node.disk().ledger().roomBytes = 1);
+    long startMillis = test.cluster.kernel().now();
+    assertEndsInParts(large, large.command);
+    assertThat(test.cluster.kernel().now() - startMillis).as("no piece keeps its lock").isLessThan(2_000);
+  }
+
+  @Test
+  void itDoesNotRunInPartsBecauseDisksFail() {
+    begin(3, Large.BY_RANK);
+    test.cluster.nodes().forEach(node -> node.disk().fill());
+    var parts = watchSmallBatches();
+    assertThat(callInLine(Large.BY_RANK.command)).startsWith("-");
+    assertThat(parts).isEmpty();
+  }
+
+  @Test
+  void itStaysOneBatchIfAMajorityHasRoom() {
+    begin(3, Large.BY_RANK);
+    test.cluster.node(nodes[2]).disk().ledger().roomBytes = 1;
+    var parts = watchSmallBatches();
+    assertThat(callInLine(Large.BY_RANK.command)).isEqualTo(reply);
+    assertThat(parts).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BY_RANK", "HEXPIRE", "XADD"})
+  void itRunsInPartsIfItsSpoolHasNoRoom(Large large) {
+    begin(3, large);
+    test.cluster.spools().areFull = true;
+    assertEndsInParts(large, large.command);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LTRIM", "DELREF", "DESTROY"})
+  void itRunsInPartsBesideAMemberOfFormatSix(Large large) {
+    begin(3, large);
+    test.cluster.useInterpreter(SimPrograms.besideFormatSix());
+    assertEndsInParts(large, large.command);
+  }
+
+  private String once(Large large) {
+    return "KV.ONCE id " + (test.cluster.node(nodes[0]).moment().wallMillis() + 20_000) + " 1 " + large.command;
+  }
+
+  @Test
+  @Tag("system")
+  void itRunsInPartsIfItsRunLeavesNoTimeBeforeTheDeadlineOfItsClient() {
+    begin(3, Large.BY_RANK);
+    test.cluster.delayRoundsAside(12_000);
+    assertEndsInParts(Large.BY_RANK, once(Large.BY_RANK));
+  }
+
+  @Test
+  @Tag("system")
+  void itRunsInPartsIfAFailedAttemptLeavesNoTimeBeforeTheDeadlineOfItsClient() {
+    begin(3, Large.HEXPIRE);
+    test.cluster.delayRoundsAside(8_000);
+    test.hold(BatchStep.Stage.class, Schedule.ANY);
+    assertEndsInParts(Large.HEXPIRE, once(Large.HEXPIRE));
   }
 
   @Test
@@ -234,6 +312,21 @@ class SpilledCommandTest {
     assertThat(call(nodes[1], "XLEN k")).isEqualTo(":12");
     assertThat(call(nodes[1], Large.XADD.read)).isEqualTo(before);
     assertThat(test.cluster.spools().open()).isZero();
+  }
+
+  @Test
+  @Tag("system")
+  void itGetsMoreTimeAlsoAfterAFailedAttempt() {
+    begin(3, Large.BY_RANK);
+    long longMillis = test.config().maxTimeoutMillis();
+    test.cluster.nodes().forEach(node -> node.coordinators()
+        .forEach(loop -> loop.executor().allowForLongWork(longMillis, 3 * longMillis)));
+    test.cluster.delayRoundsAside(longMillis / 3);
+    var lost = test.hold(BatchStep.Stage.class, Schedule.ANY);
+    var sent = test.send(nodes[0], Large.BY_RANK.command);
+    test.pass(longMillis / 2);
+    lost.drop();
+    assertThat(answer(sent)).isEqualTo(reply);
   }
 
   @Test

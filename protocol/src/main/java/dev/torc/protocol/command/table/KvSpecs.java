@@ -62,15 +62,15 @@ final class KvSpecs {
     backup.row("PREPARE name", 3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of bytes in memory.",
         "Prepares a copy of this node's database.",
         words -> new KvCommand.BackupPrepare(BackupParsing.name(words)));
-    backup.row("HOLD [milliseconds]", -2, "admin", KeyRange.NONE, SINCE, "O(1)",
+    backup.row("HOLD [milliseconds [id]]", -2, "admin", KeyRange.NONE, SINCE, "O(1)",
         "This node holds back all ordered writes, for the given time at most. The default is 700 ms.",
-        words -> new KvCommand.BackupHold(BackupParsing.holdMillis(words)));
-    backup.row("TAKE", 2, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
+        words -> new KvCommand.BackupHold(BackupParsing.holdMillis(words), BackupParsing.id(words, 3)));
+    backup.row("TAKE [id]", -2, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
         "Takes the copy of this node's database, if it is still held. It ends a hold with a given time.",
-        words -> new KvCommand.BackupTake());
+        words -> new KvCommand.BackupTake(BackupParsing.id(words, 2)));
     backup.row("FINISH name [id]", -3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
         "Ends the hold, and returns the directory of the complete copy. The id marks the copies of one backup.",
-        words -> new KvCommand.BackupFinish(BackupParsing.name(words), BackupParsing.id(words)));
+        words -> new KvCommand.BackupFinish(BackupParsing.name(words), BackupParsing.id(words, 3)));
     backup.row("UPLOAD name target", 4, "admin noscript", KeyRange.NONE, SINCE,
         "O(N) where N is the number of new bytes.",
         "Has all nodes upload a backup. An empty name stands for the time, and an empty target for backup.target.",

@@ -32,8 +32,9 @@ public record BackupCommands(Vertx vertx, NodeBackups backups, Supplier<Optional
     Future<RespValue> result = switch (command) {
       case KvCommand.BackupPrepare prepare -> unproven.get().map(Future::<RespValue>failedFuture)
           .orElseGet(() -> step(steps -> steps.prepare(prepare.name())));
-      case KvCommand.BackupHold hold -> step(hold.millis() == 0 ? BackupSteps::hold : it -> it.hold(hold.millis()));
-      case KvCommand.BackupTake take -> vertx.executeBlocking(() -> backups.idleHost().steps().take()
+      case KvCommand.BackupHold hold ->
+        step(hold.millis() == 0 ? BackupSteps::hold : it -> it.hold(hold.millis(), hold.id()));
+      case KvCommand.BackupTake take -> vertx.executeBlocking(() -> backups.idleHost().steps().take(take.id())
           ? RespValue.OK
           : ErrorCode.TRYAGAIN.error("the hold has ended before KV.BACKUP TAKE; begin again with KV.BACKUP PREPARE"));
       case KvCommand.BackupFinish finish -> vertx.executeBlocking(() -> {

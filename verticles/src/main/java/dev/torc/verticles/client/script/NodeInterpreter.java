@@ -4,6 +4,7 @@ import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
@@ -212,6 +213,11 @@ public final class NodeInterpreter implements Interpreter {
     @Override
     public Segmentation segmentation() {
       return Segmentation.USUAL;
+    }
+
+    @Override
+    public boolean maySpill() {
+      return node.view().format() > Format.SIXTH;
     }
 
     @Override

@@ -34,19 +34,18 @@ public final class BackupParsing {
 
   /** 0 if the command names no time. */
   public static int holdMillis(List<Bytes> words) {
-    Words.refuseIf(words.size() > 3, Errors.SYNTAX);
     return words.size() == 2
         ? 0
         : (int) Words.between("milliseconds", words.get(2), 1, KvCommand.BackupHold.MAX_MILLIS);
   }
 
-  /** The word after the name; empty if there is none. */
-  public static String id(List<Bytes> words) {
-    Words.refuseIf(words.size() > 4, Errors.SYNTAX);
-    if (words.size() == 4 && !isName(words.get(3).text())) {
-      throw new RefusedException(Errors.notAllowed("id", words.get(3), ALLOWED));
+  /** The last word, at this place; empty if there is none. */
+  public static String id(List<Bytes> words, int at) {
+    Words.refuseIf(words.size() > at + 1, Errors.SYNTAX);
+    if (words.size() > at && !isName(words.get(at).text())) {
+      throw new RefusedException(Errors.notAllowed("id", words.get(at), ALLOWED));
     }
-    return words.size() == 4 ? words.get(3).text() : "";
+    return words.size() > at ? words.get(at).text() : "";
   }
 
   /** The name becomes that of a directory, so it must not lead out of the parent. */

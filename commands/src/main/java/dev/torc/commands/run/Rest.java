@@ -1,10 +1,10 @@
-package dev.torc.commands.program;
+package dev.torc.commands.run;
 
 import dev.torc.protocol.collection.IndexRange;
 import java.util.Optional;
 
 /**
- * What an executor of format 6 has left to do of a large command such as LTRIM. Later formats leave nothing.
+ * What is left to do of a command such as LTRIM that runs in {@linkplain CommandLimits.Parts parts}.
  *
  * @param indexes replace those of the command; empty if it has none
  */
