@@ -286,9 +286,12 @@ class SpilledCommandTest {
   @Tag("system")
   void itRunsInPartsIfAFailedAttemptLeavesNoTimeBeforeTheDeadlineOfItsClient() {
     begin(3, Large.HEXPIRE);
-    test.cluster.delayRoundsAside(8_000);
+    test.cluster.delayRoundsAside(8_500);
     test.hold(BatchStep.Stage.class, Schedule.ANY);
+    var longRuns = test.watch((node, effect) -> effect instanceof Effect.Execute it
+        && it.round().lane().mostMillis() > test.timeoutMillis);
     assertEndsInParts(Large.HEXPIRE, once(Large.HEXPIRE));
+    assertThat(longRuns).as("it begins no run that cannot end").hasSize(1);
   }
 
   @Test
