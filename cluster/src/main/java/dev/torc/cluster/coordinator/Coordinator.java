@@ -7,18 +7,15 @@ import dev.torc.cluster.commit.ordered.ContendedWrites;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.Coordination.Failure;
-import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.HeldValues;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
-import dev.torc.cluster.coordination.operation.WriteOrder;
 import dev.torc.cluster.coordination.read.CoalescedReads;
-import dev.torc.cluster.coordination.write.BorrowedWrites;
-import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
+import dev.torc.cluster.coordination.write.WriteQueue;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.link.PeerEstimates;
@@ -83,15 +80,12 @@ public final class Coordinator {
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
   final PausedWrites paused = new PausedWrites(contended);
-  final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
   final ProofGate gate = new ProofGate();
   final HeldValues values = new HeldValues();
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
-  final CoordinatorAffinity affinity = new CoordinatorAffinity();
-  final WriteOrder writeOrder = new WriteOrder();
   final CoalescedReads reads = new CoalescedReads();
-  final CoalescedWrites writes = new CoalescedWrites();
+  final WriteQueue writes = new WriteQueue(contended::takes, gate::mayStamp);
   final TreeSet<NodeId> live = new TreeSet<>();
   final TreeMap<NodeId, Fitness> unfit = new TreeMap<>();
   private final AwaitedTopology awaited = new AwaitedTopology();
@@ -118,7 +112,7 @@ public final class Coordinator {
     this.open = new OpenOperations(random.nextLong(),
         new PeerEstimates(self, config.speculateAfterMillis(), config.timeoutMillis()));
     this.executor = new Executor(random);
-    this.operations = new Operations(executor, writes, contended, gate);
+    this.operations = new Operations(executor, writes);
     follow(ring);
   }
 
@@ -293,9 +287,7 @@ public final class Coordinator {
     } else if (!trustsClock || isFull()) {
       event.effects.add(new Effect.Reply(request, trustsClock ? full() : clockIsOff()));
     } else if (asked instanceof Request.Write write) {
-      affinity.begin(write);
-      letEarlierWritesStart(write, event);
-      event.write(write, new ReplyTarget.Writer(request, write));
+      event.write(write, new ReplyTarget.Client(request));
     } else if (asked instanceof Request.Read read) {
       stalenessBounds.copies().onRead(read, event.now.steadyMillis());
       var reader = new ReplyTarget.Reader(request, read);
@@ -304,12 +296,6 @@ public final class Coordinator {
       }
     } else {
       event.open(asked, new ReplyTarget.Client(request));
-    }
-  }
-
-  void letEarlierWritesStart(Request.ToReplica asked, EventContext event) {
-    if (asked instanceof Request.Write write && !write.isPlain()) {
-      writes.flush(write, event);
     }
   }
 
@@ -395,8 +381,7 @@ public final class Coordinator {
       event.announce(Effect.Event.EXECUTION_DECLINED);
       event.answer(origin, forward, Routes.DECLINED);
     } else {
-      letEarlierWritesStart(forward.request(), event);
-      event.openHere(forward.request(), new ReplyTarget.Peer(origin, forward.id(), forward.request()));
+      event.openHere(forward.request(), new ReplyTarget.Peer(origin, forward.id()));
     }
   }
 
@@ -591,7 +576,7 @@ public final class Coordinator {
 
   /** How many operations are open, and how many requests wait for an operation that they share. */
   public int open() {
-    return open.size() + reads.waiting() + writes.waiting() + borrowed.waiting() + paused.waiting();
+    return open.size() + reads.waiting() + writes.waiting() + paused.waiting();
   }
 
   /** Whether an outcome that is still due may depend on the answer to the message with this id. */

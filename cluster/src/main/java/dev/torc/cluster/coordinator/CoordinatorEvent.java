@@ -1,16 +1,12 @@
 package dev.torc.cluster.coordinator;
 
 import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.HeldValues;
-import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
-import dev.torc.cluster.coordination.operation.WriteOrder;
-import dev.torc.cluster.coordination.write.ForwardCoordination;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.link.PeerEstimates;
@@ -56,34 +52,19 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public void write(Request.Write write, ReplyTarget target) {
-    if (coordinator.paused.takes(write, this)) {
-      pause(write, target, later -> start(write, target, later));
-    } else {
-      start(write, target, this);
-    }
-  }
-
-  private void start(Request.Write write, ReplyTarget target, EventContext context) {
-    if (!coordinator.borrowed.takes(write, target, context)) {
-      context.open(write, target);
-    }
-  }
-
-  private void pause(Request.Write write, ReplyTarget target, Consumer<EventContext> start) {
-    coordinator.paused.add(write, target, later -> {
-      coordinator.letEarlierWritesStart(write, later);
-      start.accept(later);
-    }, this);
+    afterPause(write, target, later -> later.open(write, target));
   }
 
   @Override
   public void writeAt(NodeId replica, Request.Write write, ReplyTarget target) {
-    if (replica.equals(coordinator.self) && coordinator.paused.takes(write, this)) {
-      pause(write, target, later -> later.openHere(write, target));
-    } else if (replica.equals(coordinator.self)) {
-      openHere(write, target);
+    afterPause(write, target, later -> coordinator.writes.add(write, replica, target, later));
+  }
+
+  private void afterPause(Request.Write write, ReplyTarget target, Consumer<EventContext> start) {
+    if (coordinator.paused.takes(write, this)) {
+      coordinator.paused.add(write, target, start, this);
     } else {
-      open(new ForwardCoordination(write, new ReplicaOrder(List.of(replica), 1), Refusals.noHolder(), target));
+      start.accept(this);
     }
   }
 
@@ -97,11 +78,6 @@ final class CoordinatorEvent implements EventContext {
     if (operation != null) {
       open(operation);
     }
-  }
-
-  @Override
-  public void openElsewhere(Request.Write write, ReplyTarget target, Outcome refused) {
-    open(coordinator.operations.elsewhere(write, target, refused, this));
   }
 
   @Override
@@ -167,12 +143,8 @@ final class CoordinatorEvent implements EventContext {
   }
 
   @Override
-  public void forward(Coordination operation, NodeId replica, Request.ToReplica request) {
-    long bytes = switch (request) {
-      case Request.Write write -> write.valueBytes();
-      case Request.Execute execute -> execute.work().bytes();
-    };
-    long id = coordinator.open.expectIndirect(operation, replica, null, bytes, now);
+  public void forward(Coordination operation, NodeId replica, Request.Execute request) {
+    long id = coordinator.open.expectIndirect(operation, replica, null, request.work().bytes(), now);
     effects.add(new Effect.Send(replica, new PeerMessage.Forward(id, deadline(operation), seenHlc(), request)));
   }
 
@@ -191,7 +163,6 @@ final class CoordinatorEvent implements EventContext {
     switch (target) {
       case ReplyTarget.Client client -> coordinator.times.accept(spent, client.request());
       case ReplyTarget.Reader reader -> coordinator.times.accept(spent, reader.request());
-      case ReplyTarget.Writer writer -> coordinator.times.accept(spent, writer.request());
       case ReplyTarget.Part part -> part.whole().spend(spent);
       case ReplyTarget.Peer peer -> {
         return outcome instanceof Outcome.Executed executed ? executed.after(spent) : outcome;
@@ -210,15 +181,8 @@ final class CoordinatorEvent implements EventContext {
         effects.add(new Effect.Reply(reader.request(), outcome));
         coordinator.reads.onAnswered(reader, this);
       }
-      case ReplyTarget.Writer writer -> {
-        effects.add(new Effect.Reply(writer.request(), outcome));
-        coordinator.affinity.end(writer.write());
-        onWritten(writer, writer.write());
-      }
-      case ReplyTarget.Peer peer -> {
+      case ReplyTarget.Peer peer ->
         effects.add(new Effect.Answer(peer.origin(), new PeerMessage.Forwarded(peer.id(), seenHlc(), outcome)));
-        onWritten(peer, peer.asked());
-      }
       case ReplyTarget.None none -> {
       }
       case ReplyTarget.Part part -> {
@@ -242,16 +206,9 @@ final class CoordinatorEvent implements EventContext {
     switch (operation.isAwaited() ? operation.target() : null) {
       case ReplyTarget.Client client -> coordinator.waits.accept(client.request());
       case ReplyTarget.Reader reader -> coordinator.waits.accept(reader.request());
-      case ReplyTarget.Writer writer -> coordinator.waits.accept(writer.request());
       case ReplyTarget.Part part when coordinator.open.isOpen(part.whole()) -> onWait(part.whole());
       case null, default -> {
       }
-    }
-  }
-
-  private void onWritten(ReplyTarget target, Request.ToReplica asked) {
-    if (asked instanceof Request.Write write && write.isPlain()) {
-      coordinator.writes.onAnswered(target, this);
     }
   }
 
@@ -270,15 +227,6 @@ final class CoordinatorEvent implements EventContext {
       announce(Effect.Event.REFUSED_LATE);
     }
     return late;
-  }
-
-  @Override
-  public boolean isReplacedByNext(Coordination write) {
-    boolean isReplaced = coordinator.writes.isHandedOn(write, this);
-    if (isReplaced) {
-      end(write);
-    }
-    return isReplaced;
   }
 
   @Override
@@ -345,16 +293,6 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public HeldValues values() {
     return coordinator.values;
-  }
-
-  @Override
-  public CoordinatorAffinity affinity() {
-    return coordinator.affinity;
-  }
-
-  @Override
-  public WriteOrder writeOrder() {
-    return coordinator.writeOrder;
   }
 
   @Override

@@ -4,7 +4,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.read.ReadCoordination;
-import dev.torc.cluster.coordination.write.WriteCoordination;
+import dev.torc.cluster.coordination.write.ReplicateCoordination;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
@@ -13,16 +13,14 @@ import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.Dot;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
  * only after the locks that the step has found have ended. A read, or a step that lends, is then performed again. A
- * write is stored already, but three kinds are merged once more to learn what the batch has done. An increment returns
- * the whole count. A deletion, or a value with an expiry, must replace a collection that the batch has written. A late
- * write may rank below a batch that has not seen it, and must then be made again.
+ * write is stored already, but two kinds are merged once more to learn what the batch has done. An increment returns
+ * the whole count. A late write may rank below a batch that has not seen it, and is then uncertain.
  *
  * <p>
  * A level that must not depend on a majority waits for a limited time beyond the round trip, and then takes the first
@@ -82,6 +80,9 @@ final class LockWait extends Coordination {
       start(context);
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
+    } else if (!context.isOpen(call.operation())) {
+      // A repeated step could borrow an actor that its operation has returned already.
+      context.end(this);
     } else {
       isFree = true;
       isLateWrite = isLateWrite(context);
@@ -91,39 +92,25 @@ final class LockWait extends Coordination {
 
   /** The rank of a batch lags by a timeout, so it hides no write that is younger. */
   private boolean isLateWrite(EventContext context) {
-    return call.operation() instanceof WriteCoordination && call.step() instanceof StoreStep.Merge merge
+    return call.operation() instanceof ReplicateCoordination && call.step() instanceof StoreStep.Merge merge
         && Hlc.millis(merge.incoming().version().greatestHlc()) + context.config().timeoutMillis() < context.now()
             .wallMillis();
   }
 
   /** Empty if the first answer counts. */
   private Optional<StoreStep> secondStep() {
-    if (!(call.step() instanceof StoreStep.OnKey step) || step.isReadOnly() || step instanceof LendStep
-        || step instanceof LoanStep || isLateWrite
-        || step instanceof StoreStep.Merge merge && merge.incoming().hasCounts()) {
-      return Optional.of(call.step());
-    }
-    if (!call.operation().mayUncoverCollection()) {
-      return Optional.empty();
-    }
-    return locked.answer() instanceof StoreAnswer.Stored stored
-        ? Optional.of(new StoreStep.Merge(step.key(), stored.record()))
-        : Optional.of(call.step()).filter(StoreStep.Merge.class::isInstance);
+    boolean isRepeated = !(call.step() instanceof StoreStep.OnKey step) || step.isReadOnly() || step instanceof LendStep
+        || step instanceof LoanStep
+        || (step instanceof StoreStep.Merge merge && (merge.incoming().hasCounts() || isLateWrite));
+    return isRepeated ? Optional.of(call.step()) : Optional.empty();
   }
 
   private StoreAnswer combinedWith(StoreAnswer second) {
-    boolean isUnseen = call.operation().mayUncoverCollection() && second instanceof StoreAnswer.Merged merged
-        && merged.before().isUnseen();
-    return switch (locked.answer()) {
-      case StoreAnswer.Stored first ->
-        new StoreAnswer.Stored(first.dot(), first.record(), first.before().orUnseen(isUnseen), first.unseen());
-      case StoreAnswer.Merged first when second instanceof StoreAnswer.Merged again -> {
-        boolean mayBeHidden = isLateWrite && again.before().actor() == Dot.BATCHES;
-        yield new StoreAnswer.Merged(
-            mayBeHidden ? first.before().or(again.before()) : first.before().orUnseen(isUnseen), again.counts());
-      }
-      default -> second;
-    };
+    return locked.answer() instanceof StoreAnswer.Merged first && second instanceof StoreAnswer.Merged again
+        ? new StoreAnswer.Merged(isLateWrite && again.counts().knowsBatches()
+            ? first.before().or(again.before())
+            : first.before(), again.counts())
+        : second;
   }
 
   @Override

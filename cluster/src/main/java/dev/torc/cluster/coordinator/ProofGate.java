@@ -22,9 +22,6 @@ import java.util.stream.IntStream;
  * empty replicas cannot acknowledge a write that the return of their real disks would remove.
  */
 final class ProofGate {
-  static final Outcome NOT_PROVEN_YET = new Outcome.Refused(Reason.WRITE_LEVEL,
-      "the replica has lost its data of the key's slot, and too few replicas that have kept theirs have answered");
-
   private IntPredicate needsProof = slot -> false;
   private Supplier<ProofState> state = () -> ProofState.NONE;
 

@@ -71,8 +71,6 @@ public sealed interface Effect {
     MANY_SIBLINGS,
     /** Siblings were dropped, because only the latest is kept for the key. */
     LATEST_KEPT,
-    /** A write was repeated, because an older value with a later time hid it. */
-    WRITTEN_ABOVE,
     /** A slow replica was moved behind the others. */
     SLOW_PASSED_OVER,
     /** An ordered request went to another executor, because the first one was lost or silent. */

@@ -10,6 +10,7 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
@@ -256,16 +257,36 @@ public sealed interface Request {
 
     public Write {
       elements = ElementWrite.checked(elements);
-      isPlain &= elements.isEmpty() && !keepsExpiry && isBlindValue(content, causality);
+      isPlain &= elements.isEmpty() && !keepsExpiry && causality.isBlind() && isString(content);
     }
 
-    private static boolean isBlindValue(Content content, Causality causality) {
-      return causality.isBlind() && !content.isTombstone() && !content.isIncrement();
+    private static boolean isString(Content content) {
+      return !content.isTombstone() && !content.isIncrement() && !content.isCollection();
     }
 
-    /** Whether it only sets a string, whatever the key holds. Unlike {@link #isPlain}, that lasts over a restart. */
-    public boolean onlySets() {
-      return elements.isEmpty() && !keepsExpiry && !content.isCollection() && isBlindValue(content, causality);
+    /** Whether it only sets a string, whatever the key holds. */
+    public boolean isOverwrite() {
+      return !keepsExpiry && causality.context().isEmpty() && isString(content);
+    }
+
+    /**
+     * Whether it must rank above the earlier writes. A write with a context stays beside those that it has not seen.
+     */
+    public boolean dependsOnRank() {
+      return elements.isEmpty() && (causality.context().isEmpty() || causality.latestOnly());
+    }
+
+    /** Whether it takes space on a disk. */
+    public boolean storesValue() {
+      return elements.isEmpty()
+          ? !content.isTombstone()
+          : elements.stream().anyMatch(it -> !it.content().isTombstone());
+    }
+
+    /** The write of {@code KEEPTTL} after it has found this record. */
+    public Write withExpiryOf(StoredRecord found, long wallMillis) {
+      long expiry = found.latestLive(wallMillis).map(it -> it.content().expiresAtMillis()).orElse(Content.NEVER);
+      return new Write(key, Content.of(content.value(), expiry), false, causality, terms, line);
     }
 
     public Write(Key key, Content content, boolean keepsExpiry, Causality causality, Terms terms, long line,
@@ -281,14 +302,9 @@ public sealed interface Request {
       this(key, content, keepsExpiry, causality, terms, NO_LINE);
     }
 
-    /** The same write within this time. It has begun, so no other write takes its place. */
+    /** The same write within this time. */
     public Write within(long millis) {
       return new Write(key, content, keepsExpiry, causality, terms.within(millis), line, elements);
-    }
-
-    /** A read of the key that this write needs. */
-    public Read readAt(Level level) {
-      return new Read(key, terms.at(level), ReadBound.of(causality.latestOnly())).withoutValues();
     }
 
     /** An ordered write in the place of this plain one. */

@@ -118,10 +118,8 @@ public sealed interface HintStep extends StoreStep {
    * this node then no longer knows what it stamped.
    *
    * @param owners all replicas of the key
-   * @param known the record with the first dot of this write, if the write is made again. This node may hold no copy of
-   *   it any more: it was a replica until the slot moved. Otherwise {@link StoredRecord#EMPTY}
    */
-  record PutKept(List<NodeId> owners, StoreStep.Put put, StoredRecord known) implements OnKey {
+  record PutKept(List<NodeId> owners, StoreStep.Put put) implements OnKey {
     public PutKept {
       owners = List.copyOf(owners);
     }
@@ -146,7 +144,7 @@ public sealed interface HintStep extends StoreStep {
       var own = current.getFirst();
       long actor = own.stamper(at);
       boolean isKeeper = at.isKeeper(key());
-      var applied = (isKeeper ? put : put.far()).applyAs(actor, merged(current).merge(known), at);
+      var applied = (isKeeper ? put : put.far()).applyAs(actor, merged(current), at);
       if (!(applied.answer() instanceof StoreAnswer.Stored)) {
         return new Applied(current, applied.answer());
       }

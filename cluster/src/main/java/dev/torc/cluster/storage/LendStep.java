@@ -7,12 +7,12 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 
 /**
- * Creates a dot for a plain write of a node that is no replica, and stores nothing of the write. So that node can ask
- * several replicas, use one dot, and repeat each later step. Answered with {@link StoreAnswer.Lent}. From format 4 on.
+ * Creates a dot for an overwrite, and stores nothing of the write. So the coordinator can ask several replicas, use one
+ * dot, and repeat each later step. Answered with {@link StoreAnswer.Lent}. From format 4 on.
  *
  * <p>
  * A lent dot has an actor of its own, because the replica's next write has not seen it. It covers the earlier dots of
- * that actor. This is sound only for plain writes, which supersede all that came before.
+ * that actor. This is sound only for overwrites, which supersede all that came before.
  *
  * @param seenHlc the coordinator's clock
  */

@@ -88,6 +88,7 @@ public final class Loans {
 
   /** As {@link StepContext#retireActor}. */
   void retire(int slot, VersionVector dropped) {
-    pools.computeIfPresent(slot, (same, pool) -> pool.actors().anyMatch(it -> dropped.indexOf(it) >= 0) ? null : pool);
+    pools.computeIfPresent(slot,
+        (same, pool) -> pool.actors().anyMatch(it -> FarWrites.hasWriteOf(it, dropped)) ? null : pool);
   }
 }

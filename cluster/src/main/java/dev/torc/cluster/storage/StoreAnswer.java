@@ -7,7 +7,6 @@ import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.List;
@@ -249,7 +248,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    *
    * @param rank 0 if there was none
    * @param isUnseen whether there was a collection or a count that the write does not delete, because its coordinator
-   *   had not seen it. Then the write is made again
+   *   had not seen it. Only a coordinator of format 6 uses it, and makes the write again
    * @param batchHlc the time of its dot if a batch has written it, otherwise 0. A batch inherits a rank. So only this
    *   time shows which of two replicas with equal ranks is ahead
    */
@@ -309,20 +308,11 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
       return new Dot(actor, rank).compareTo(write) > 0;
     }
 
-    /** In the order of {@link Sibling#byRank}. */
-    public boolean isEarlierThan(Sibling sibling) {
-      return new Dot(actor, rank).compareTo(new Dot(sibling.dot().actor(), sibling.rank())) < 0;
-    }
-
     public Before or(Before other) {
       var later = new Dot(actor, rank).compareTo(new Dot(other.actor, other.rank)) >= 0 ? this : other;
       var ofLaterBatch = batchHlc > other.batchHlc ? this : other;
       var newest = rank == other.rank && batchHlc != other.batchHlc ? ofLaterBatch : later;
       return new Before(later.rank, later.actor, newest.isLive, isUnseen || other.isUnseen, newest.batchHlc);
-    }
-
-    public Before orUnseen(boolean isAlsoUnseen) {
-      return isAlsoUnseen ? new Before(rank, actor, isLive, true, batchHlc) : this;
     }
   }
 }

@@ -9,7 +9,6 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Counter;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.EarlyTombstones;
@@ -301,12 +300,11 @@ public sealed interface StoreStep
    *
    * @param seenHlc the coordinator's clock, so that a write through another node also sorts after earlier ones
    * @param limits a write is refused if it adds a sibling beyond them; a write that adds none is always taken
-   * @param hidden the first dot of this write, if it is made again
    * @param writes to elements of the key's collection, sorted by id. The content then is the collection
    * @param isFar whether it is stamped as one of the {@link FarWrites}
    */
   record Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
-      Optional<Hidden> hidden, List<ElementWrite> writes, boolean isFar) implements OnKey {
+      List<ElementWrite> writes, boolean isFar) implements OnKey {
     public static final StoreAnswer.Failed OVERDUE = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
         "the time that UNTIL names has passed");
 
@@ -316,7 +314,7 @@ public sealed interface StoreStep
 
     public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
         List<ElementWrite> writes) {
-      this(key, content, causality, seenHlc, limits, Optional.empty(), writes, false);
+      this(key, content, causality, seenHlc, limits, writes, false);
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc) {
@@ -340,14 +338,14 @@ public sealed interface StoreStep
     /** A write needs no value that it supersedes. */
     @Override
     public boolean isEnough(StoredRecord outline) {
-      return hidden.isEmpty() && writes.isEmpty() && !content.isCollection() && !content.isIncrement()
+      return writes.isEmpty() && !content.isCollection() && !content.isIncrement()
           && supersedesOmitted(outline);
     }
 
     /** A publication keeps the values of an element, and each write keeps those that are hidden. */
     @Override
     public boolean isEnough(Bytes id, StoredRecord outline) {
-      return hidden.isEmpty() && content.collection().strong().size() == 0 && supersedesOmitted(outline)
+      return content.collection().strong().size() == 0 && supersedesOmitted(outline)
           && Outlines.allOmitted(outline, omitted -> !omitted.content().isHidden(content.collection().deleted()));
     }
 
@@ -356,21 +354,8 @@ public sealed interface StoreStep
           || Outlines.allOmitted(outline, omitted -> causality.supersedes(omitted.dot(), outline.version()));
     }
 
-    /**
-     * The same write, made again with a dot above the write that hides it. It supersedes only its own first dot, or the
-     * merges that have replaced it. If it may not be repeated, nothing changes, and the answer is the present record.
-     */
-    public Put above(Hidden hidden) {
-      if (hidden.despite() == Hidden.Despite.MERGES) {
-        return new Put(key, content, causality, seenHlc, limits, Optional.of(hidden), writes, isFar);
-      }
-      var own = new Context(VersionVector.EMPTY, Optional.of(hidden.dot()));
-      var again = new Causality(Optional.of(own), Context.NOTHING, causality.latestOnly(), causality.untilMillis());
-      return new Put(key, content, again, seenHlc, limits, Optional.of(hidden), writes, isFar);
-    }
-
     public Put far() {
-      return new Put(key, content, causality, seenHlc, limits, hidden, writes, true);
+      return new Put(key, content, causality, seenHlc, limits, writes, true);
     }
 
     /**
@@ -379,9 +364,6 @@ public sealed interface StoreStep
      * @param actor stamps the write; {@link Hint#NO_ACTOR} for the slot's own actor
      */
     Applied applyAs(long actor, StoredRecord current, Stamper at) {
-      if (hidden.isPresent() && !hidden.get().mayRepeatIn(current)) {
-        return new Applied(current, new StoreAnswer.Held(current));
-      }
       if (causality.isOverdue(at.now().wallMillis())) {
         return new Applied(current, OVERDUE);
       }
@@ -485,7 +467,7 @@ public sealed interface StoreStep
       return content.value().size() + ElementWrite.bytes(writes);
     }
 
-    /** A write can only delete counts that its replica holds. One that is made again contains those of a quorum. */
+    /** A write can only delete counts that its replica holds. */
     private boolean mayLackCounts(StoredRecord current) {
       return deletesCounts(current) && !causality.isKnownTo(current.version());
     }
@@ -497,7 +479,7 @@ public sealed interface StoreStep
     }
 
     private boolean deletesCounts(StoredRecord current) {
-      return hidden.isEmpty() && !content.isIncrement() && content.counter() == Counter.NONE && current.hasCounts();
+      return !content.isIncrement() && content.counter() == Counter.NONE && current.hasCounts();
     }
 
     private Dot newDot(long actor, StoredRecord current, Stamper at) {
@@ -528,49 +510,7 @@ public sealed interface StoreStep
       for (var element : current.elements()) {
         past = Math.max(past, element.record().version().greatestHlc());
       }
-      past = Math.max(past, hidden.map(Hidden::behindHlc).orElse(0L));
       return Math.max(at.clock().tick(at.now()), past + 1);
-    }
-  }
-
-  /**
-   * A write whose dot is not the latest at its quorum. The coordinator's clock was slow, and its store had not seen the
-   * writes that the other replicas held.
-   *
-   * @param behindHlc the rank of the latest write that the other replicas held before it
-   */
-  record Hidden(Dot dot, long behindHlc, Despite despite) {
-    /** What may have superseded the write without preventing its repetition. */
-    public enum Despite {
-      NOTHING,
-      /** Strings of racing writes. A batch may have consumed the value, and a deletion must stay. */
-      STRINGS,
-      /** Elements or a count that were added to the write that hides it. The repetition replaces them. */
-      MERGES,
-      /** A batch or a read has removed it while it was hidden. */
-      ANYTHING
-    }
-
-    public Hidden(Dot dot, long behindHlc) {
-      this(dot, behindHlc, Despite.NOTHING);
-    }
-
-    public boolean mayRepeatIn(StoredRecord current) {
-      return switch (despite) {
-        case NOTHING -> !current.hasSuperseded(dot);
-        case STRINGS -> !current.mayHaveBatchAfter(dot) && current.siblings().stream().map(Sibling::content)
-            .noneMatch(it -> it.isTombstone() || it.isCount() || it.isCollection());
-        case MERGES -> !current.mayHaveBatchAfter(dot)
-            && current.siblings().stream().filter(it -> it.dot().actor() != Dot.BATCHES).map(Sibling::content)
-                .anyMatch(this::buildsOnOlderValue);
-        case ANYTHING -> true;
-      };
-    }
-
-    private boolean buildsOnOlderValue(Content content) {
-      return content.isCount()
-          ? content.counter().started().hlc() <= behindHlc
-          : content.isCollection() && !content.hasSegments();
     }
   }
 

@@ -36,11 +36,6 @@ public record Causality(Optional<Context> context, Context seen, boolean latestO
     return wallMillis > untilMillis;
   }
 
-  /** Whether both supersede the same writes. */
-  public boolean equalsButForTime(Causality other) {
-    return latestOnly == other.latestOnly && context.equals(other.context) && seen.equals(other.seen);
-  }
-
   /**
    * Whether a write with this causality supersedes {@code write}.
    *

@@ -1,5 +1,7 @@
 package dev.torc.cluster.coordinator;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
@@ -10,7 +12,6 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
@@ -160,36 +161,24 @@ class AfterTranscriptTest extends Transcript {
   }
 
   @Test
-  void aReplicaThatIsBehindTheContextCatchesUpAndWritesOnce() {
+  void aReplicaThatIsBehindTheContextReadsAQuorumAndStampsAboveIt() {
     ask(afterTheSingle(new Dot(9, 2)));
-    says(stores(1, failed(Cause.BEHIND, "behind")), store(3, fetch()), send(SECOND, 4, fetchIfSmall()));
-    stores(3, held(OLD));
-    says(answers(4, held(NEW)), announce(Event.REPAIRED_BEFORE_ANSWER), store(5, merge(NEW)));
-    says(stores(5, merged()), store(6, merge(NEW)));
-    says(stores(6, merged()), store(7, afterTheSinglePut(new Dot(9, 2))));
-    var mine = then(NEW, "v", 7, 3);
-    says(stores(7, stored(mine)), send(SECOND, 8, 3, merge(mine)), send(THIRD, 9, 3, merge(mine)));
-  }
+    says(stores(1, failed(Cause.BEHIND, "behind")), store(4, fetch()), send(SECOND, 5, fetchIfSmall()));
+    stores(4, held(OLD));
+    says(answers(5, held(NEW)), announce(Event.REPAIRED_BEFORE_ANSWER), store(6, merge(NEW)));
+    stores(6, merged());
+    stores(8, new StoreAnswer.LentActor(7, OLD));
 
-  @Test
-  void aReplicaThatIsStillBehindAfterTheReadRefusesTheContext() {
-    ask(afterTheSingle(new Dot(9, 2)));
-    stores(1, failed(Cause.BEHIND, "behind"));
-    stores(3, held(NEW));
-    answers(4, held(NEW));
-    stores(5, merged());
-    says(stores(6, failed(Cause.BEHIND, "behind")), reply(
-        new Outcome.Refused(Reason.BAD_CONTEXT, "no replica has the write that the context names")));
-    nothingIsOpen();
+    assertThat(answers(9, held(OLD))).contains(store(11, merge(then(NEW, "v", 7, Hlc.atMillis(now.wallMillis())))));
   }
 
   @Test
   void aWriteWhoseContextNoReplicaCoversIsRefusedAndNotUncertain() {
     ask(afterTheSingle(new Dot(9, 7)));
     stores(1, failed(Cause.BEHIND, "behind"));
-    stores(3, held(NEW));
-    answers(4, held(NEW));
+    stores(4, held(NEW));
     answers(5, held(NEW));
+    answers(6, held(NEW));
     afterMillis(28);
     says(timeOut(), reply(
         new Outcome.Refused(Reason.READ_LEVEL, "no replica that answered in 1000 ms has the writes of the context")));
@@ -204,16 +193,12 @@ class AfterTranscriptTest extends Transcript {
             "the key has 100 siblings, 7 bytes; read it and write with its context")));
     ask(write("v", Level.ONE));
     var stored = new StoreAnswer.Stored(new Dot(9, 2), NEW, StoreAnswer.Before.NOTHING, 1);
-    says(stores(3, stored), announce(Event.LATEST_KEPT), send(SECOND, 4, 2, merge(NEW)), send(THIRD, 5, 2, merge(NEW)),
+    says(stores(4, stored), announce(Event.LATEST_KEPT), send(SECOND, 5, 2, merge(NEW)), send(THIRD, 6, 2, merge(NEW)),
         reply(written(NEW, 1)));
   }
 
   private static Request.Write afterTheSingle(Dot dot) {
     return new Request.Write(KEY, Content.of(Bytes.of("v")), false, causality(dot), Asked.terms(Level.QUORUM));
-  }
-
-  private static StoreStep afterTheSinglePut(Dot dot) {
-    return new StoreStep.Put(KEY, Content.of(Bytes.of("v")), causality(dot), 0);
   }
 
   private static Causality causality(Dot dot) {

@@ -16,7 +16,6 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
@@ -94,18 +93,12 @@ class BatchTranscriptTest extends Transcript {
   }
 
   @Test
-  void aWriteOfManyKeysOfOtherReplicasIsForwardedInOneMessageAndItsOutcomesComeInOne() {
+  void aWriteOfManyKeysAsksEachLenderInOneMessage() {
     coordinator = coordinator(ring(1, B), KEYS, B);
-    var unlent = ALL.stream().<Request>map(key -> Asked.write(key, Content.of(Bytes.of("value")), Level.EACH_QUORUM))
-        .toList();
-    var forwards = sends(askAll(unlent)).get(B);
-    assertThat(forwards.parts()).hasSize(KEYS).allMatch(part -> part instanceof PeerMessage.Forward);
-    var outcome = written(HELD);
-    var done = new Together(forwards.parts()
-        .stream().<PeerMessage.Single>map(part -> new PeerMessage.Forwarded(part.id(), 0, outcome)).toList());
-    assertThat(coordinator.onPeerMessage(0, done, now)).isEqualTo(
-        IntStream.range(0, KEYS).mapToObj(i -> new Effect.Reply(i, outcome)).toList());
-    nothingIsOpen();
+    var writes = ALL.stream().<Request>map(key -> Asked.write(key, Content.of(Bytes.of("value")), Level.EACH_QUORUM));
+
+    assertThat(sends(askAll(writes.toList())).get(B).parts()).hasSize(KEYS);
+    assertThat(coordinator.open()).isEqualTo(KEYS);
   }
 
   @Test
@@ -157,7 +150,7 @@ class BatchTranscriptTest extends Transcript {
     says(coordinator.onPeerMessage(0, new Together(List.of(new PeerMessage.Performed(1, near, merged()),
         new PeerMessage.Performed(2, 0, merged()))), now));
     says(askAll(writes().subList(0, 1)), store(1,
-        new StoreStep.Put(ALL.getFirst(), Content.of(Bytes.of("value")), Causality.BLIND, near)));
+        new StoreStep.Put(ALL.getFirst(), Content.of(Bytes.of("value")), AFTER_NOTHING, near)));
   }
 
   private List<Effect> askAll(List<Request> requests) {
@@ -169,7 +162,8 @@ class BatchTranscriptTest extends Transcript {
   }
 
   private static List<Request> writes() {
-    return ALL.stream().<Request>map(key -> Asked.write(key, Content.of(Bytes.of("value")), Level.QUORUM))
+    return ALL.stream().<Request>map(
+        key -> new Request.Write(key, Content.of(Bytes.of("value")), false, AFTER_NOTHING, Asked.terms(Level.QUORUM)))
         .toList();
   }
 

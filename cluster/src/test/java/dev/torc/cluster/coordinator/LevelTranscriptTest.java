@@ -10,10 +10,7 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,7 +35,7 @@ class LevelTranscriptTest extends Transcript {
 
   @Test
   void aWriteEndsAtItsOwnTimeout() {
-    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, new Terms(Level.QUORUM, 0, 40)));
+    ask(write("v", new Terms(Level.QUORUM, 0, 40)));
     stores(1, stored(MINE));
     says(afterMillis(32), store(4, keep(SECOND, MINE)), store(5, keep(THIRD, MINE)));
     says(afterMillis(16), reply(new Outcome.Uncertain("1 of 2 acknowledged in 40 ms, the write may be applied")));

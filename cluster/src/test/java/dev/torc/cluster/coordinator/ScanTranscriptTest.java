@@ -2,6 +2,7 @@ package dev.torc.cluster.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.ChosenLevels;
@@ -19,13 +20,12 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
 import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -228,14 +228,10 @@ class ScanTranscriptTest extends Transcript {
   void aFlushDeletesWhatAScanFinds() {
     ask(new Request.Flush(0, ChosenLevels.MAJORITY));
     stores(2, page(ScanPoint.END, 0, 1));
-    says(answers(3, page(ScanPoint.END, 1)), store(5, delete(0)), store(7, delete(1)));
-    var gone = record("", 9, 1);
-    stores(5, stored(gone));
-    stores(7, stored(gone));
-    says(answers(8, merged()));
-    says(answers(10, merged()), reply(new Outcome.Flushed()));
-    answers(9, merged());
-    answers(11, merged());
+    answers(3, page(ScanPoint.END, 1));
+
+    assertThat(delete(0, 12)).noneMatch(Effect.Reply.class::isInstance);
+    assertThat(delete(1, 16)).contains(reply(new Outcome.Flushed()));
     nothingIsOpen();
   }
 
@@ -244,11 +240,9 @@ class ScanTranscriptTest extends Transcript {
     ask(new Request.Flush(0, ChosenLevels.MAJORITY));
     stores(2, page(ScanPoint.END, 0, 1));
     answers(3, page(ScanPoint.END, 1));
-    stores(5, stored(record("", 9, 1)));
-    answers(8, merged());
-    answers(9, merged());
-    says(stores(7, failed(StoreAnswer.Cause.DISK, "full")),
-        reply(new Outcome.Uncertain("not all keys were deleted: full")));
+    delete(0, 12);
+
+    assertThat(refuse(1, 16)).contains(reply(new Outcome.Uncertain("not all keys were deleted: busy")));
     nothingIsOpen();
   }
 
@@ -257,9 +251,9 @@ class ScanTranscriptTest extends Transcript {
     ask(new Request.Flush(0, ChosenLevels.MAJORITY));
     stores(2, page(ScanPoint.END, 0, 1));
     answers(3, page(ScanPoint.END, 1));
-    stores(5, failed(StoreAnswer.Cause.DISK, "full"));
-    says(stores(7, failed(StoreAnswer.Cause.DISK, "full")),
-        reply(new Outcome.Refused(Outcome.Reason.DISK, "full")));
+    refuse(0, 12);
+
+    assertThat(refuse(1, 13)).contains(reply(new Outcome.Refused(Outcome.Reason.BUSY, "busy")));
     nothingIsOpen();
   }
 
@@ -276,8 +270,21 @@ class ScanTranscriptTest extends Transcript {
     return new ScanPoint(KEYS.get(key).slot(), KEYS.get(key).position()).atCursor();
   }
 
-  private static StoreStep delete(int key) {
-    return new StoreStep.Put(KEYS.get(key), Content.TOMBSTONE, Causality.BLIND, 0);
+  /** The replicas lend an actor for the deletion of a key, and merge it. */
+  private List<Effect> delete(int key, long nextId) {
+    stores(6 + 4L * key, new StoreAnswer.LentActor(9, NOTHING));
+    answers(7 + 4L * key, held(NOTHING));
+    var effects = new ArrayList<>(stores(nextId + 1, merged()));
+    effects.addAll(answers(nextId + 2, merged()));
+    effects.addAll(answers(nextId + 3, merged()));
+    return effects;
+  }
+
+  /** The own store refuses, and so does the replica that is asked in its place. */
+  private List<Effect> refuse(int key, long nextId) {
+    var busy = failed(StoreAnswer.Cause.BUSY, "busy");
+    stores(6 + 4L * key, busy);
+    return answers(nextId, busy);
   }
 
   private static StoreAnswer page(ScanPoint next, int... keys) {

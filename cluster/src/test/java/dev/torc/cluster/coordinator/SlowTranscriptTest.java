@@ -5,15 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.link.PeerEstimates;
-import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -74,59 +69,25 @@ class SlowTranscriptTest extends Transcript {
   }
 
   @Test
-  void aWriteIsCoordinatedByAnotherReplicaWhileThisNodesOwnDiskIsSlow() {
+  void aWriteIsStampedByAnotherReplicaWhileThisNodesOwnDiskIsSlow() {
     ownDiskSleeps();
-    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
-    var outcome = written(HELD);
-    says(coordinator.onPeerMessage(0, new PeerMessage.Forwarded(FIRST + 5, 0, outcome), now), reply(outcome));
+
+    assertThat(asked(ask(write("v", Level.QUORUM)))).containsExactly(SECOND, THIRD);
   }
 
   @Test
-  void oneLateAnswerOfItsOwnDiskDoesNotMakeANodeForwardButTwoDo() {
+  void oneLateAnswerOfItsOwnDiskDoesNotMakeANodeBorrowButTwoDo() {
     performsLateForPeer(0);
     says(ask(write("v", Level.ALL)), store(2, put("v")));
     stores(2, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
-    performsLateForPeer(3);
-    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
+    performsLateForPeer(4);
+    assertThat(asked(ask(write("v", Level.ONE)))).containsExactly(SECOND);
   }
 
   private void performsLateForPeer(long id) {
     performsForPeer(id);
     afterMillis(LATE + 8);
     stores(id, merged());
-  }
-
-  /** Another replica could stamp the second write before the first one. */
-  @Test
-  void aWriteFollowsTheClientsUnansweredWriteOfTheSameKey() {
-    ask(write("1", 5));
-    afterMillis(LATE + 8);
-    says(ask(write("2", 5)), store(3, put("2")));
-    says(ask(write("3", 6)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5, write("3", 6)));
-    says(ask(write("4", 5)), store(7, put("4")));
-  }
-
-  @Test
-  void afterTheLastAnswerAWriteGoesToTheQuickestReplica() {
-    ask(write("1", 5));
-    ask(write("x", 6));
-    afterMillis(LATE + 8);
-    stores(1, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
-    stores(3, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
-    says(ask(write("2", 5)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5, write("2", 5)));
-  }
-
-  /** A write on one line of a client. */
-  private static Request.Write write(String value, long line) {
-    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, Asked.terms(Level.ALL), line);
-  }
-
-  @Test
-  void anUndeliveredWriteReturnsToTheSlowDisk() {
-    ownDiskSleeps();
-    ask(write("v", Level.ALL));
-    says(undelivered(5), forward(THIRD, 6));
-    says(undelivered(6), store(8, put("v")));
   }
 
   @Test
@@ -138,28 +99,21 @@ class SlowTranscriptTest extends Transcript {
   }
 
   @Test
-  void aForwardedWriteIsNotForwardedAgainBySlowDisks() {
-    ownDiskSleeps();
-    says(coordinator.onPeerMessage(3,
-        new PeerMessage.Forward(9, now.wallMillis(), 0, write("v", Level.ALL)), now), store(5, put("v")));
-  }
-
-  @Test
   void writesOfPeersMeasureTheOwnDisk() {
     performsForPeer(0);
     performsForPeer(1);
     afterMillis(LATE + 8);
-    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 3));
+    assertThat(asked(ask(write("v", Level.ONE)))).containsExactly(SECOND);
+    answers(4, failed(StoreAnswer.Cause.BUSY, "busy"));
     stores(0, merged());
     stores(1, merged());
-    for (int i = 3; i < 7; i++) {
-      says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER),
-          new Effect.Send(SECOND, new PeerMessage.Forward(FIRST + 3L * i - 4, now.wallMillis() + TIMEOUT, 0,
-              write("v", Level.ALL))));
-      performsForPeer(3L * i - 3);
-      stores(3L * i - 3, merged());
+
+    for (int i = 0; i < 4; i++) {
+      assertThat(coordinator.estimates().isSlow(SELF, now)).isTrue();
+      performsForPeer(6 + i);
+      stores(6 + i, merged());
     }
-    says(ask(write("v", Level.ALL)), store(17, put("v")));
+    assertThat(coordinator.estimates().isSlow(SELF, now)).isFalse();
   }
 
   @Test
@@ -242,13 +196,11 @@ class SlowTranscriptTest extends Transcript {
   }
 
   @Test
-  void aWriteBorrowsFromTheNearestReplicaOrIsForwardedToIt() {
+  void aWriteBorrowsFromTheNearestReplica() {
     isAway(SECOND, 80);
     performsLateForPeer(0);
     performsLateForPeer(1);
-    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(THIRD, 3, write("v", Level.ALL)));
-    assertThat(ask(write("w", Level.ONE))).filteredOn(Effect.Send.class::isInstance)
-        .extracting(effect -> ((Effect.Send) effect).to()).containsExactly(THIRD);
+    assertThat(asked(ask(write("w", Level.ONE)))).containsExactly(THIRD);
   }
 
   @Test
@@ -283,8 +235,8 @@ class SlowTranscriptTest extends Transcript {
         store(id, merge(HELD)));
   }
 
-  private Effect forward(NodeId to, long id) {
-    return forward(to, id, write("v", Level.ALL));
+  private static List<NodeId> asked(List<Effect> effects) {
+    return effects.stream().filter(Effect.Send.class::isInstance).map(effect -> ((Effect.Send) effect).to()).toList();
   }
 
   private void readAll() {

@@ -11,10 +11,12 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
@@ -52,6 +54,9 @@ public abstract class Transcript {
   static final Ring FIVE = ring(5, SELF, B, C, D, E);
   public static final Key KEY = Key.of(Bytes.of("key"));
   public static final StoredRecord NOTHING = StoredRecord.EMPTY;
+
+  /** The client has found no value. */
+  public static final Causality AFTER_NOTHING = Causality.after(Context.NOTHING);
 
   public Moment now = new Moment(10_000, 1_000_000);
   public Coordinator coordinator = coordinator(THREE, 100, B, C);
@@ -115,12 +120,31 @@ public abstract class Transcript {
     return new Request.Read(KEY, Asked.terms(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true));
   }
 
+  /** It has a context, so a replica stamps it at once. */
   public static Request.Write write(String value, Level level) {
+    return write(value, Asked.terms(level));
+  }
+
+  public static Request.Write write(String value, Terms terms) {
+    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, AFTER_NOTHING, terms);
+  }
+
+  /** It has no context, so it asks first. */
+  public static Request.Write overwrite(String value, Level level) {
     return Asked.write(KEY, Content.of(Bytes.of(value)), level);
   }
 
+  public static StoreStep lend() {
+    return new LendStep(KEY, 0);
+  }
+
+  /** The dot of the record's write, from a replica that held nothing. */
+  public static StoreAnswer lent(StoredRecord record) {
+    return new StoreAnswer.Lent(record.latest().orElseThrow().dot(), VersionVector.EMPTY);
+  }
+
   public static StoreStep put(String value) {
-    return new StoreStep.Put(KEY, Content.of(Bytes.of(value)), Causality.BLIND, 0);
+    return new StoreStep.Put(KEY, Content.of(Bytes.of(value)), AFTER_NOTHING, 0);
   }
 
   public static StoreStep fetch() {
@@ -231,11 +255,6 @@ public abstract class Transcript {
   /** A replica that got a whole request returns its outcome. */
   public List<Effect> forwarded(long id, Outcome outcome) {
     return coordinator.onPeerMessage(0, new PeerMessage.Forwarded(FIRST + id, 0, outcome), now);
-  }
-
-  /** With the deadline of a request that is made now. */
-  public Effect forward(NodeId to, long id, Request.ToReplica asked) {
-    return new Effect.Send(to, new PeerMessage.Forward(FIRST + id, now.wallMillis() + TIMEOUT, 0, asked));
   }
 
   public List<Effect> undelivered(long id) {

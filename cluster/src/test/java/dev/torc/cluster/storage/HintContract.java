@@ -122,22 +122,9 @@ public abstract class HintContract extends MoveContract {
     assertThat(written.record().siblings()).hasSize(1);
     assertThat(written.record().version().covers(theirs("1", 1).version())).isTrue();
     assertThat(one(store, new HintStep.PutKept(OWNERS, new StoreStep.Put(key("a"), content("3"),
-        Causality.after(Context.of(VersionVector.of(new Dot(5, Long.MAX_VALUE)))), 0), StoredRecord.EMPTY)))
+        Causality.after(Context.of(VersionVector.of(new Dot(5, Long.MAX_VALUE)))), 0))))
         .isInstanceOf(StoreAnswer.Failed.class);
     assertThat(kept(store, "a").merge(theirs("1", 1))).isEqualTo(written.record());
-  }
-
-  @Test
-  void aWriteIsMadeAgainThoughTheCopyWithItsFirstDotIsGone() {
-    var store = store();
-    var first = theirs("1", 1);
-    var put = new StoreStep.Put(key("a"), content("1"), Causality.BLIND, 0)
-        .above(new StoreStep.Hidden(first.latest().orElseThrow().dot(), 7));
-    var again = (Stored) one(store, new HintStep.PutKept(OWNERS, put, first));
-    assertThat(again.dot().hlc()).isGreaterThan(7);
-    assertThat(again.record().siblings()).hasSize(1);
-    assertThat(again.record().version().covers(first.version())).isTrue();
-    assertThat(kept(store, "a")).isEqualTo(again.record());
   }
 
   @Test
@@ -248,8 +235,7 @@ public abstract class HintContract extends MoveContract {
   }
 
   private static HintStep putKept(String key, String value) {
-    return new HintStep.PutKept(OWNERS, new StoreStep.Put(key(key), content(value), Causality.BLIND, 0),
-        StoredRecord.EMPTY);
+    return new HintStep.PutKept(OWNERS, new StoreStep.Put(key(key), content(value), Causality.BLIND, 0));
   }
 
   private static HintStep fetchKept(String key) {

@@ -35,20 +35,6 @@ import org.junit.jupiter.api.Test;
 public abstract class ReplicaStoreContract extends LookContract {
 
   @Test
-  void aHiddenWriteIsMadeAgainUnlessAnotherHasSupersededIt() {
-    var store = store();
-    var put = new StoreStep.Put(key("a"), content("1"), Causality.BLIND, 0);
-    var first = (Stored) one(store, put);
-    long behind = first.dot().hlc() + 1_000;
-    var above = (Stored) one(store, put.above(new StoreStep.Hidden(first.dot(), behind)));
-    assertThat(above.dot().hlc()).isEqualTo(behind + 1);
-    assertThat(above.record().siblings()).hasSize(1);
-    assertThat(one(store, put.above(new StoreStep.Hidden(first.dot(), behind + 9))))
-        .isEqualTo(new Held(above.record()));
-    assertThat(one(store, fetch("a"))).isEqualTo(new Held(above.record()));
-  }
-
-  @Test
   void whatWasNeverWrittenIsHeldAsNothing() {
     assertThat(one(store(), fetch("a"))).isEqualTo(new Held(StoredRecord.EMPTY));
   }

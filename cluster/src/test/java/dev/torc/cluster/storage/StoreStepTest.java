@@ -145,22 +145,6 @@ class StoreStepTest {
     }
   }
 
-  @Test
-  void aHiddenWriteIsMadeAgainAboveWhatHidesItAndSupersedesNothingElse() {
-    var before = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(ACTOR, 5), VALUE);
-    var put = new StoreStep.Put(KEY, VALUE, Causality.after(Context.NOTHING), 0);
-    var first = put.apply(before, at);
-    long behind = dotOf(first).hlc() + 1_000;
-    var unseen = first.record().merge(StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(8, behind), VALUE));
-    var again = put.above(new StoreStep.Hidden(dotOf(first), behind));
-    assertThat(again.apply(unseen, at).record().siblings()).extracting(sibling -> sibling.dot())
-        .containsExactly(new Dot(ACTOR, 5), new Dot(8, behind), new Dot(ACTOR, behind + 1));
-    assertThat(dotOf(again.apply(first.record(), at)).hlc()).isEqualTo(behind + 1);
-    var superseded = put(first.record(), Causality.BLIND, 0).record();
-    assertThat(again.apply(superseded, at))
-        .isEqualTo(new StoreStep.Applied(superseded, new StoreAnswer.Held(superseded)));
-  }
-
   /** The dot must also be above a time that comes from a wrong clock. */
   @Test
   void aDotIsAboveTheWholeCausalPast() {

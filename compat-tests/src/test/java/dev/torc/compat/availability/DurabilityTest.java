@@ -112,7 +112,7 @@ class DurabilityTest {
     assertReadable(late, dead, others[0], others[1]);
   }
 
-  /** Other tests make the disk slow. A node then forwards its writes, also to the node that is about to hang. */
+  /** Other tests make the disk slow. A node then depends on the other two, also on the one that is about to hang. */
   @Test
   @Tag("alone")
   @Tag("long")

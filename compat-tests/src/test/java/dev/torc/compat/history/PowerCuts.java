@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * The writes that one machine may have lost: those that it alone had acknowledged. A power cut takes those that were
  * not synced, and a lost disk all that no other node had received. Such a write had level ONE or ANY, and the machine
- * coordinated it. A client sent it to this machine, or to a node that does not hold the key and forwarded it. A write
+ * coordinated it. A client sent it to this machine, or to a node that does not hold the key and replicated it. A write
  * that two nodes acknowledged is on another disk too.
  */
 public final class PowerCuts {

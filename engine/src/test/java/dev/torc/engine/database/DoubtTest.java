@@ -17,7 +17,6 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.store.RocksReplicaStore;
 import dev.torc.protocol.Bytes;
@@ -31,8 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A database that may be an older copy. The node may have stamped versions and made promises that this copy lacks. */
 class DoubtTest {
   private static final Key KEY = Key.of(Bytes.of("a"));
-  private static final StoreStep KEPT = new HintStep.PutKept(List.of(new NodeId(7)), (StoreStep.Put) put("a", "v"),
-      StoredRecord.EMPTY);
+  private static final StoreStep KEPT = new HintStep.PutKept(List.of(new NodeId(7)), (StoreStep.Put) put("a", "v"));
 
   @TempDir
   private Path directory;

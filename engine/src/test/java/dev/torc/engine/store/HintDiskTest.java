@@ -109,7 +109,7 @@ class HintDiskTest {
     var ring = Ring.of(List.of(new RingMember(self, 0, 1, "", "")), 1);
     var key = Key.of(Bytes.of("stamped"));
     var stamped = new HintStep.PutKept(List.of(new NodeId(8)),
-        new StoreStep.Put(key, Content.of(Bytes.of("v")), Causality.BLIND, 0), StoredRecord.EMPTY);
+        new StoreStep.Put(key, Content.of(Bytes.of("v")), Causality.BLIND, 0));
     try (var database = Scratch.database(directory, Scratch.BOOT)) {
       var store = Scratch.store(database, 1);
       database.limitHints(1);

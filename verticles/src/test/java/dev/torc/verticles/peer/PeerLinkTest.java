@@ -14,19 +14,22 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.LinkSignal;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.OneNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -44,6 +47,7 @@ class PeerLinkTest {
   private static final int ALMOST_THE_QUEUE = (1 << 20) - (70 << 10);
 
   private ServerSocket server;
+  private int largeReads;
 
   @BeforeEach
   void listen() throws IOException {
@@ -150,7 +154,7 @@ class PeerLinkTest {
   @Test
   void aLargeValueWaitsInTheNodeWhileThePeerConfirmsNoChunk() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
-      node.request(write(900 << 10));
+      node.request(large(900 << 10));
       node.onLinks(links -> links.send(RawPeer.ID, message(0, 1)));
       var first = Stream.generate(peer::receiveAny).filter(it -> LinkSignal.in(it).isEmpty());
       assertThat(first.map(PeerCodec::decode).findFirst()).containsInstanceOf(PeerMessage.Notice.class);
@@ -174,7 +178,7 @@ class PeerLinkTest {
   @Test
   void whatNoLongerFitsTheQueueCountsAsUndelivered() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
-      assertRefused(LinkFixture.await(node.request(write(2 << 20))), Outcome.Reason.WRITE_LEVEL);
+      assertRefused(LinkFixture.await(node.request(large(2 << 20))), Outcome.Reason.READ_LEVEL);
       assertThat(node.request(read())).isNotDone();
       assertThat(peer.receive()).isInstanceOf(PeerMessage.Perform.class);
     }
@@ -184,7 +188,7 @@ class PeerLinkTest {
   @Test
   void largeRequestsWaitForRoomInTheQueue() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
-      var outcomes = node.requestAll(Collections.nCopies(8, write(400 << 10)).toArray(Request[]::new));
+      var outcomes = node.requestAll(Stream.generate(() -> large(400 << 10)).limit(8).toArray(Request[]::new));
       assertThat(outcomes).noneMatch(outcome -> outcome.isDone());
       assertThat(outcomes.stream().map(outcome -> peer.receiveSingle().id()).toList()).isSorted()
           .doesNotHaveDuplicates();
@@ -260,10 +264,10 @@ class PeerLinkTest {
   @Test
   void aHeldRequestEndsWhenItsLinkBreaks() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
-      var outcomes = node.requestAll(Collections.nCopies(64, write(400 << 10)).toArray(Request[]::new));
+      var outcomes = node.requestAll(Stream.generate(() -> large(400 << 10)).limit(64).toArray(Request[]::new));
       peer.hangUp();
       assertThat(outcomes).allSatisfy(
-          outcome -> assertThat(LinkFixture.await(outcome)).isInstanceOf(Outcome.Uncertain.class));
+          outcome -> assertRefused(LinkFixture.await(outcome), Outcome.Reason.READ_LEVEL));
       try (var again = connected(node)) {
         node.request(read());
         assertThat(again.receive()).isInstanceOf(PeerMessage.Perform.class);
@@ -291,14 +295,14 @@ class PeerLinkTest {
   @Test
   void whatFindsNoRoomTogetherLeavesOneByOneWhileThereIsSome() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
-      var requests = new ArrayList<Request>(List.of(write(ALMOST_THE_QUEUE)));
-      requests.addAll(Collections.nCopies(8, write(15 << 10)));
+      var requests = new ArrayList<Request>(List.of(large(ALMOST_THE_QUEUE)));
+      requests.addAll(Stream.generate(() -> large(15 << 10)).limit(8).toList());
       var outcomes = node.command(requests);
       for (int i = 0; i < 4; i++) {
-        assertThat(peer.receive()).isInstanceOf(PeerMessage.Forward.class);
+        assertThat(peer.receive()).isInstanceOf(PeerMessage.Perform.class);
       }
       assertThat(outcomes.subList(5, 9)).allSatisfy(
-          outcome -> assertRefused(LinkFixture.await(outcome), Outcome.Reason.WRITE_LEVEL));
+          outcome -> assertRefused(LinkFixture.await(outcome), Outcome.Reason.READ_LEVEL));
       assertThat(outcomes.subList(0, 5)).noneMatch(outcome -> outcome.isDone());
     }
   }
@@ -325,12 +329,12 @@ class PeerLinkTest {
   }
 
   @Test
-  void aWriteUnderWayIsUncertainWhenItsLinkBreaks() throws Exception {
+  void aWriteThatStillAsksIsRefusedWhenItsLinkBreaks() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
       var write = node.request(write(1));
       peer.receive();
       peer.hangUp();
-      assertThat(LinkFixture.await(write)).isInstanceOf(Outcome.Uncertain.class);
+      assertRefused(LinkFixture.await(write), Outcome.Reason.WRITE_LEVEL);
     }
   }
 
@@ -354,9 +358,9 @@ class PeerLinkTest {
   @Test
   void smallRequestsPassALargeOne() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
-      var outcomes = node.requestAll(write(900 << 10), read());
-      assertThat(peer.receive()).isInstanceOf(PeerMessage.Perform.class);
-      assertThat(peer.receive()).isInstanceOf(PeerMessage.Forward.class);
+      var outcomes = node.requestAll(large(900 << 10), read());
+      assertThat(Stream.generate(peer::receiveSingle).limit(2).map(PeerMessage.Single::id).toList())
+          .isSortedAccordingTo(Comparator.reverseOrder());
       assertThat(outcomes).noneMatch(outcome -> outcome.isDone());
     }
   }
@@ -424,8 +428,14 @@ class PeerLinkTest {
     return Asked.read(Key.of(Bytes.of(key)), Level.QUORUM);
   }
 
-  /** At this level, a node that is no replica forwards the write. */
+  /** A read whose message has this size. It shares its operation with no other one. */
+  private Request large(int sizeBytes) {
+    var id = Element.id(ValueType.HASH, Bytes.of(new byte[sizeBytes]));
+    return new Request.Read(Key.of(Bytes.of("large" + largeReads++)), Asked.terms(Level.QUORUM), Asked.ANY_ANSWER,
+        new Selected.Ids(List.of(id)));
+  }
+
   private static Request.Write write(int sizeBytes) {
-    return Asked.write(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.EACH_QUORUM);
+    return Asked.write(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.QUORUM);
   }
 }

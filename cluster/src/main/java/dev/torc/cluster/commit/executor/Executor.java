@@ -416,7 +416,7 @@ public final class Executor {
     var now = context.now();
     boolean mayKeepDots = context.format() > Format.SIXTH;
     return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
-        context.config().timeoutMillis() + context.config().maxSkewMillis(),
+        context.config().rankLagMillis(),
         key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now),
         key -> mayKeepDots && !requirements.of(key.bytes(), ChosenLevels.NONE).counts());
   }

@@ -126,11 +126,6 @@ public abstract class Coordination {
     return false;
   }
 
-  /** Whether it writes a deletion, or a value that expires. A collection beside either does not stay hidden. */
-  public boolean mayUncoverCollection() {
-    return false;
-  }
-
   /** Called again and again once the operation is older than {@code hint.after}, so that it finds silent replicas. */
   public void onSilence(EventContext context) {}
 

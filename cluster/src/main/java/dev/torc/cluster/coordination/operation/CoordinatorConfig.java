@@ -44,6 +44,11 @@ public record CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, i
     }
   }
 
+  /** How far the rank of a batch's value may be behind its dot. A plain write within its timeout ranks above it. */
+  public long rankLagMillis() {
+    return timeoutMillis + maxSkewMillis;
+  }
+
   /** How much longer than {@code millis} an operation may take for values of this size. */
   long extraMillis(long millis, long bytes) {
     return Math.clamp(maxTimeoutMillis - millis, 0, ByteTime.millis(bytes));

@@ -91,11 +91,6 @@ public interface EventContext {
   /** The stored data that the operations of this coordinator hold. */
   HeldValues values();
 
-  /** Which replicas coordinate the open writes of this node's clients. */
-  CoordinatorAffinity affinity();
-
-  WriteOrder writeOrder();
-
   /** Has the node's store perform the step. The node may be this one. The answer goes to the operation. */
   void ask(Coordination operation, NodeId replica, StoreStep step);
 
@@ -117,42 +112,27 @@ public interface EventContext {
 
   boolean isOpen(Coordination operation);
 
-  void forward(Coordination operation, NodeId replica, Request.ToReplica request);
+  void forward(Coordination operation, NodeId replica, Request.Execute request);
 
   /** Starts an operation as a part of another. */
   void open(Coordination operation);
 
-  /** Starts the operation for the request, here or at a replica, as for a client of this node. */
+  /** Starts the operation for the request, as for a client of this node. */
   void open(Request request, ReplyTarget target);
 
-  /** Starts a write so that it depends on no single other replica, if that is possible. */
+  /** Starts a write. It may first pause for the batches of its key. */
   void write(Request.Write write, ReplyTarget target);
 
-  /** Starts a write that only this replica may stamp. So the replica holds it if it is acknowledged. */
+  /** The same for a write that this replica must acknowledge. */
   void writeAt(NodeId replica, Request.Write write, ReplyTarget target);
 
   /** Starts the operation for the request with this node as its coordinator. */
   void openHere(Request.ToReplica request, ReplyTarget target);
 
-  /**
-   * Starts the write at another replica, because the store of this node cannot take it.
-   *
-   * @param refused the answer if no other replica can either
-   */
-  void openElsewhere(Request.Write write, ReplyTarget target, Outcome refused);
-
   /** Sends the outcome to the operation's target. Does not end the operation. */
   void reply(Coordination operation, Outcome outcome);
 
   void reply(ReplyTarget target, Outcome outcome);
-
-  /**
-   * Ends the write, which needs another round, if a later write of the same key waits for it. That one replaces it, and
-   * answers its client.
-   *
-   * @return whether the write has ended
-   */
-  boolean isReplacedByNext(Coordination write);
 
   /** Ends the operation. Later answers are ignored. */
   void end(Coordination operation);

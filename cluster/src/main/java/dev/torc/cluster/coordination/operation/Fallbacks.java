@@ -15,7 +15,7 @@ import java.util.List;
 public final class Fallbacks {
   private final Key key;
   private final PreferenceList replicas;
-  /** Whether this node can be a fallback. The coordinator of a write has its own copy already. */
+  /** Whether this node can be a fallback. */
   private final boolean withSelf;
   private List<NodeId> candidates;
   private final List<NodeId> taken = new ArrayList<>(2);
@@ -38,9 +38,14 @@ public final class Fallbacks {
     return new Fallbacks(key, replicas, false);
   }
 
-  /** For a write that this node coordinates: the other nodes that may hold its record. */
-  public static Fallbacks ofWrite(Key key, PreferenceList replicas, StoredRecord record, EventContext context) {
-    var fallbacks = ofWrite(key, replicas);
+  /**
+   * For a write that this node coordinates: the nodes that may hold its record.
+   *
+   * @param withSelf whether this node has no copy of the write that is counted
+   */
+  public static Fallbacks ofWrite(Key key, PreferenceList replicas, StoredRecord record, boolean withSelf,
+      EventContext context) {
+    var fallbacks = new Fallbacks(key, replicas, withSelf);
     int count = replicas.owned().size();
     if (!context.ring().isKeptByAll(count) && !FarWrites.isAllOf(record)) {
       fallbacks.candidates = context.ring().keepers(key.slot(), count).stream()

@@ -15,6 +15,9 @@ public final class Refusals {
   public static final StoreAnswer.Failed LATE = new StoreAnswer.Failed(StoreAnswer.Cause.LATE,
       "the request arrived after its deadline");
 
+  public static final Outcome NOT_PROVEN_YET = new Outcome.Refused(Reason.WRITE_LEVEL,
+      "the replica has lost its data of the key's slot, and too few replicas that have kept theirs have answered");
+
   private Refusals() {}
 
   public static Outcome writeLevel(Level level, int required, int live, int replicas) {

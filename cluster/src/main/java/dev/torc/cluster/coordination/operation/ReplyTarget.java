@@ -15,15 +15,12 @@ public sealed interface ReplyTarget {
   /** A client of this node that reads. Other clients may ask for the same at the same time. */
   record Reader(long request, Request.Read read) implements ReplyTarget {}
 
-  /** A client of this node that writes. It may write the same key again before it gets the answer. */
-  record Writer(long request, Request.Write write) implements ReplyTarget {}
-
   /**
    * A peer that forwarded the request.
    *
    * @param id the peer's id of the request
    */
-  record Peer(long origin, long id, Request.ToReplica asked) implements ReplyTarget {}
+  record Peer(long origin, long id) implements ReplyTarget {}
 
   /** The outcome is not needed. */
   record None() implements ReplyTarget {}

@@ -3,8 +3,8 @@ package dev.torc.cluster.coordination.write;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Quorum;
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -15,66 +15,76 @@ import dev.torc.protocol.command.option.Level;
 import java.util.List;
 
 /**
- * The first phase of a write that this node's store does not stamp. A forwarded write would be uncertain if its one
- * replica failed, because a second attempt could apply it twice. This write depends on no single replica (Attiya,
- * Bar-Noy and Dolev, 1995):
- *
- * <ol>
- * <li>W replicas say what they hold, and lend the means to stamp a write. They store nothing of it, so others are asked
- * if one fails or is late.
- * <li>The write gets a dot above all that they hold, and goes to all replicas as an ordinary merge.
- * </ol>
+ * The first step of a write. W replicas say what they hold, and lend the means to stamp the write. They store nothing
+ * of it, so others are asked if one fails or is late.
  *
  * <p>
- * If the first phase fails, nothing is applied, and {@link BorrowedWrites} decides what follows.
+ * If W replicas that have all their data cannot answer, those that are catching up count too. At {@code SLOPPY} and
+ * {@code ANY} the write goes on with whatever has answered, when each other replica has failed or is silent.
  */
 abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowActor {
-
-  static final Outcome TOO_FEW = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "too few replicas have lent");
-  static final Outcome ALL_LENT = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "other nodes have all actors");
-  static final Outcome MOVED = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the slot has other owners");
-
+  final Request.Write write;
+  final WriteCoordination whole;
   final PreferenceList replicas;
   private final Level level;
   private final ReplicaOrder order;
   private final Quorum quorum;
-  private int asked;
-  /** The places in the order, one bit each. */
-  private long failed;
-  private boolean isLocked;
-  private final long startedAt;
-  private final boolean isIncrement;
+  private final long startedMillis;
 
-  AskLenders(Request.Write write, Level level, ReplyTarget target, EventContext context) {
-    super(target, write.terms().timeoutMillis());
-    this.level = level;
-    this.isIncrement = write.content().isIncrement();
-    this.startedAt = context.now().steadyMillis();
+  /** So many of the first replicas in the order are asked. */
+  private int asked;
+
+  /** The places in the order, one bit each. {@code lost} is a part of {@code catchingUp}. */
+  private long complete;
+  private long catchingUp;
+  private long lost;
+  private long failed;
+  private long locked;
+  private long givenUp;
+
+  /** The last refusal of a store; null if there was none. */
+  private StoreAnswer.Failed refusal;
+
+  AskLenders(Request.Write write, WriteCoordination whole, EventContext context) {
+    super(whole.forAll(), write.terms().timeoutMillis());
+    this.write = write;
+    this.whole = whole;
+    this.startedMillis = context.now().steadyMillis();
     this.replicas = context.replicas(write.key(), write.terms());
+    this.level = write.keepsExpiry() && !ReplicaOrder.needsMajority(write.level(), replicas, context)
+        ? readLevel(write)
+        : write.level();
     var counting = ReplicaOrder.counted(replicas, level, context);
-    this.order = ReplicaOrder.of(counting, context);
+    var nearest = ReplicaOrder.of(counting, context);
+    this.order = whole.holder() == null ? nearest : nearest.from(whole.holder());
     this.quorum = Quorum.of(level, order.nodes(), counting, context.ring());
     allowFor(write.valueBytes(), write.terms(), context.config());
+  }
+
+  /** The level at which a write finds an expiry, or the write that its context names. */
+  static Level readLevel(Request.Write write) {
+    return write.level().countsHints() ? Level.SLOPPY : Level.QUORUM;
   }
 
   abstract StoreStep step(EventContext context);
 
   /** Takes an answer. Returns whether it says what the replica holds. */
-  abstract boolean take(NodeId replica, StoreAnswer content, EventContext context);
+  abstract boolean take(NodeId replica, StoreAnswer answer, EventContext context);
 
-  /** Whether a write can be stamped. */
-  abstract boolean hasLent();
-
-  /** Whether the answer of one more replica is worth waiting for. */
-  boolean wantsMore() {
+  /** Whether the replica was asked again in another way. */
+  boolean asksAgain(NodeId replica, StoreAnswer.Failed refused, EventContext context) {
     return false;
   }
 
-  /** Begins the second phase. This operation has ended. */
-  abstract void stamp(EventContext context);
+  /**
+   * Passes the write on to its stamp. This operation has ended.
+   *
+   * @param informed as for {@link ReplicateCoordination#ofStamped}
+   */
+  abstract void stamp(int informed, EventContext context);
 
-  /** The first phase has failed. */
-  void onGivenUp(EventContext context) {}
+  /** This operation has ended, and the write uses nothing that was lent. */
+  void giveBack(EventContext context) {}
 
   final List<NodeId> asked() {
     return order.nodes().subList(0, asked);
@@ -82,10 +92,15 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
 
   @Override
   public final void start(EventContext context) {
-    if (order.live() > 0 && quorum.isWithin(order.live())) {
-      ask(quorum.first(), context);
+    var impossible = Refusals.badLevel(write.terms(), false, context);
+    if (impossible.isEmpty() && (order.size() == 0 || !quorum.isWithin(order.live()) || whole.holder() != null)) {
+      impossible = ReplicateCoordination.refusal(write, whole.holder(), context);
+    }
+    if (impossible.isPresent()) {
+      refuse(impossible.get(), context);
     } else {
-      giveUp(TOO_FEW, context);
+      ask(quorum.first(), context);
+      goOn(context);
     }
   }
 
@@ -107,26 +122,41 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
 
   @Override
   public final long lockPatienceMillis(EventContext context) {
-    return isIncrement
+    return write.content().isIncrement()
         ? lockPatienceMillis(level, replicas, context)
         : lockPatienceOfWriteMillis(level, replicas, context);
   }
 
   @Override
   public final void onLocked(NodeId replica) {
-    isLocked = true;
+    locked |= 1L << order.indexOf(replica);
   }
 
   /** A next owner counts while it catches up, as in a read. It would have refused an outdated epoch. */
   @Override
   public final void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     int place = order.indexOf(replica);
+    if (!take(replica, answer, context)) {
+      onRefusal(replica, answer, context);
+      return;
+    }
     if (answer instanceof StoreAnswer.CatchingUp && !quorum.isOnlyNext(place)) {
-      onFailure(replica, Failure.LOST, context);
-    } else if (take(replica, answer.content(), context)) {
-      quorum.onSuccess(place);
-      goOn(context);
-    } else if (context.isOpen(this)) {
+      catchingUp |= 1L << place;
+      if (answer.hasLostSynced() && write.terms().replicas() != 1) {
+        lost |= 1L << place;
+        quorum.onLostSynced(place);
+      }
+      ask(1, context);
+    } else {
+      complete |= 1L << place;
+    }
+    goOn(context);
+  }
+
+  private void onRefusal(NodeId replica, StoreAnswer answer, EventContext context) {
+    var refused = answer instanceof StoreAnswer.Failed it ? it : null;
+    if (context.isOpen(this) && (refused == null || !asksAgain(replica, refused, context))) {
+      refusal = refused == null ? refusal : refused;
       onFailure(replica, Failure.LOST, context);
     }
   }
@@ -134,60 +164,90 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
   @Override
   public final void onFailure(NodeId replica, Failure failure, EventContext context) {
     failed |= 1L << order.indexOf(replica);
-    quorum.onFailure(order.indexOf(replica));
     ask(1, context);
     goOn(context);
   }
 
-  private void goOn(EventContext context) {
-    boolean isReached = quorum.verdict() == Quorum.Verdict.REACHED;
-    if (isReached && hasLent() && wantsMore()) {
-      ask(order.live(), context);
+  @Override
+  public final boolean keepsHints() {
+    return true;
+  }
+
+  /** At {@code SLOPPY}, no hint counts for a replica that is only late. So the write waits for that one. */
+  @Override
+  public final void onSilence(EventContext context) {
+    ask(order.live(), context);
+    for (int i = 0; i < asked; i++) {
+      boolean isSilent = givesUp(order.at(i), startedMillis, context)
+          || (level != Level.SLOPPY && isOverdue(order.at(i), startedMillis, context));
+      givenUp = isSilent ? givenUp | 1L << i : givenUp & ~(1L << i);
     }
-    // After a pause of this node, the answers may be older than a deletion that was reaped.
-    if (context.now().steadyMillis() >= endsAtMillis() || quorum.verdict() == Quorum.Verdict.IMPOSSIBLE) {
-      giveUp(TOO_FEW, context);
-    } else if (isReached && !hasLent()) {
-      giveUp(ALL_LENT, context);
-    } else if (isReached && (!wantsMore() || openCalls() == 0)) {
+    givenUp &= ~locked;
+    goOn(context);
+  }
+
+  private void goOn(EventContext context) {
+    long live = (1L << order.live()) - 1;
+    long awaited = live & ~(complete | catchingUp | failed | givenUp);
+    if (context.now().steadyMillis() >= endsAtMillis()) {
+      // After a pause of this node, the answers may be older than a deletion that was reaped.
+      onTimeout(context);
+    } else if (quorum.isReachedBy(complete)) {
       context.end(this);
-      stamp(context);
-    } else if (openCalls() == 0) {
-      giveUp(TOO_FEW, context);
+      stamp(ReplicateCoordination.WHOLE_QUORUM, context);
+    } else if (awaited == 0 && (quorum.isReachedBy(complete | catchingUp) || countsHints())) {
+      goOnWithFewer(context);
+    } else if (!countsHints() && !quorum.isReachedBy(live & ~failed)) {
+      refuse(tooFew(""), context);
+    }
+  }
+
+  private boolean countsHints() {
+    return level.countsHints() && !replicas.isMoving();
+  }
+
+  private void goOnWithFewer(EventContext context) {
+    if (complete == 0 && catchingUp == 0 && refusal != null && refusal.isOfDisk()) {
+      refuse(Refusals.of(refusal), context);
+      return;
+    }
+    context.end(this);
+    if (complete == 0 && whole.onNoLender(context)) {
+      giveBack(context);
+    } else if (complete == 0 && lost != 0 && catchingUp == lost
+        && (!countsHints() || 2 * Long.bitCount(lost) > replicas.owners())) {
+      refuse(Refusals.NOT_PROVEN_YET, context);
+    } else {
+      stamp(quorum.among(complete), context);
     }
   }
 
   @Override
   public final void onMoved(NodeId replica, EventContext context) {
-    giveUp(MOVED, context);
-  }
-
-  /** If most replicas are silent, a replica that coordinates the write may still reach its level with hints. */
-  @Override
-  public final boolean keepsHints() {
-    return level.countsHints();
-  }
-
-  /** No hint counts for a replica that is only late. A forwarded write would wait for it too, and add to its load. */
-  @Override
-  public final void onSilence(EventContext context) {
-    long awaited = 0;
-    for (int i = 0; i < order.live(); i++) {
-      awaited |= quorum.hasSucceeded(i) || !givesUp(order.at(i), startedAt, context) ? 1L << i : 0;
-    }
-    if (!isLocked && (quorum.verdict() == Quorum.Verdict.REACHED || !quorum.isReachedBy(awaited & ~failed))) {
-      giveUp(TOO_FEW, context);
-    }
+    context.end(this);
+    giveBack(context);
+    whole.onSlotMoved(context);
   }
 
   @Override
   public final void onTimeout(EventContext context) {
-    giveUp(TOO_FEW, context);
+    if (!allowForStarvation(replicas.nodes(), context)) {
+      refuse(tooFew(within(context)), context);
+    }
   }
 
-  final void giveUp(Outcome why, EventContext context) {
+  private Outcome tooFew(String within) {
+    if (refusal != null && within.isEmpty()) {
+      return Refusals.of(refusal);
+    }
+    return new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "write level " + level + " needs " + quorum.required()
+        + " replicas, " + quorum.among(complete) + " answered" + within
+        + (lost == 0 ? "" : "; a replica that has lost its data is part of no majority"));
+  }
+
+  private void refuse(Outcome why, EventContext context) {
     context.end(this);
-    onGivenUp(context);
+    giveBack(context);
     context.reply(this, why);
   }
 }

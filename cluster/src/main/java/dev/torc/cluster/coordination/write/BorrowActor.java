@@ -1,19 +1,18 @@
 package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 
 /**
  * Writes that keep siblings, counts or elements depend on the record of their key. So they get the records of W
@@ -21,33 +20,28 @@ import java.util.function.BiConsumer;
  * supersede the values, so these come as outlines.
  */
 final class BorrowActor extends AskLenders {
-
   /** One command has up to so many writes open. */
   private static final int CONCURRENT_LOANS = 1_024;
 
-  private final Request.Write first;
   private final int aboveBytes;
   private final List<Bytes> elements;
-  private final BiConsumer<Loan, EventContext> then;
 
   /** By the place in the preference list. The first one is used, so that the version vector has few actors. */
   private final TreeMap<Integer, Long> actors = new TreeMap<>();
   private StoredRecord merged = StoredRecord.EMPTY;
 
+  /** The replicas that were asked only for their records. */
+  private final List<NodeId> full = new ArrayList<>(0);
+  private boolean areAllLent;
+
   /**
-   * @param writes of one key, with equal terms. Only the first one may keep the expiry
-   * @param needsValues whether outlines have not been enough for the first one
-   * @param target gets an outcome only if there is no loan
+   * @param elements the ids that the writes of the loan need, sorted
+   * @param needsValues whether outlines have not been enough
    */
-  BorrowActor(List<Request.Write> writes, boolean needsValues, BiConsumer<Loan, EventContext> then, ReplyTarget target,
+  BorrowActor(Request.Write first, List<Bytes> elements, boolean needsValues, WriteCoordination whole,
       EventContext context) {
-    super(writes.getFirst(), writes.getFirst().keepsExpiry()
-        ? KeepExpiryCoordination.readLevel(writes.getFirst())
-        : writes.getFirst().level(), target, context);
-    this.first = writes.getFirst();
-    this.elements = writes.stream().flatMap(it -> it.elements().stream()).map(ElementWrite::id).distinct().sorted()
-        .toList();
-    this.then = then;
+    super(first, whole, context);
+    this.elements = elements;
     this.aboveBytes = needsValues
         ? Outlines.WHOLE
         : Outlines.thresholdFor((long) CONCURRENT_LOANS * (1 + elements.size()));
@@ -55,45 +49,59 @@ final class BorrowActor extends AskLenders {
 
   @Override
   StoreStep step(EventContext context) {
-    return new LoanStep.Take(first.key(), id(), elements, aboveBytes);
+    return new LoanStep.Take(write.key(), id(), elements, aboveBytes);
   }
 
   @Override
-  boolean take(NodeId replica, StoreAnswer content, EventContext context) {
-    switch (content) {
+  boolean take(NodeId replica, StoreAnswer answer, EventContext context) {
+    switch (answer.content()) {
       case StoreAnswer.LentActor it -> {
         actors.put(replicas.indexOf(replica), it.actor());
         merged = merged.merge(it.record());
       }
-      case StoreAnswer.Held it -> merged = merged.merge(it.record());
+      case StoreAnswer.Held it -> {
+        areAllLent |= answer instanceof StoreAnswer.Held && !full.contains(replica);
+        merged = merged.merge(it.record());
+      }
       default -> {
         return false;
       }
     }
+    context.onSeen(merged.version().greatestHlc());
     return true;
   }
 
+  /** A disk that is nearly full lends nothing, but it takes deletions. */
   @Override
-  boolean hasLent() {
-    return !actors.isEmpty();
+  boolean asksAgain(NodeId replica, StoreAnswer.Failed refused, EventContext context) {
+    boolean asks = refused.cause() == StoreAnswer.Cause.DISK && !write.storesValue() && !full.contains(replica);
+    if (asks) {
+      full.add(replica);
+      context.ask(this, replica,
+          new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT, false, elements, aboveBytes));
+    }
+    return asks;
   }
 
-  /** The context names a single write that no answer has. */
   @Override
-  boolean wantsMore() {
-    return !first.causality().isWithin(merged.version());
-  }
-
-  @Override
-  void stamp(EventContext context) {
-    var lender = replicas.nodes().get(actors.firstKey());
-    var giving = new LoanStep.Return(first.key(), id());
+  void stamp(int informed, EventContext context) {
+    var lender = actors.isEmpty() ? null : replicas.nodes().get(actors.firstKey());
+    var giving = new LoanStep.Return(write.key(), id());
     asked().stream().filter(it -> !it.equals(lender)).forEach(it -> context.tell(it, giving));
-    then.accept(new Loan(lender, actors.firstEntry().getValue(), merged, giving), context);
+    if (lender != null) {
+      whole.onLoan(new Loan(lender, actors.firstEntry().getValue(), merged, giving), informed, context);
+    } else if (!areAllLent || !whole.waitsForActor(context)) {
+      whole.onLoan(new Loan(null, freshActor(context), merged, giving), informed, context);
+    }
+  }
+
+  /** An actor for this loan alone covers no other write, but it lengthens the version vector. Ids are random. */
+  private long freshActor(EventContext context) {
+    return SplitMix64.mix(SplitMix64.mix(context.self().value()) + id()) | Long.MIN_VALUE;
   }
 
   @Override
-  void onGivenUp(EventContext context) {
-    asked().forEach(it -> context.tell(it, new LoanStep.Return(first.key(), id())));
+  void giveBack(EventContext context) {
+    asked().forEach(it -> context.tell(it, new LoanStep.Return(write.key(), id())));
   }
 }

@@ -1,39 +1,26 @@
 package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.Refusals;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import java.util.List;
 
 /**
- * A plain write supersedes all that came before. So it needs only a dot and a version from its replicas
+ * An overwrite supersedes all that came before. So it needs only a dot and a version from its replicas
  * ({@link LendStep}), and any number of nodes may borrow at once.
  */
 final class BorrowDot extends AskLenders {
-
-  static final Outcome NEEDS_RECORD = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL,
-      "the write depends on the record");
-
-  private final Request.Write write;
-
   /** By the place in the preference list; null for a replica that has not lent. */
   private final StoreAnswer.Lent[] lent = new StoreAnswer.Lent[replicas.size()];
   /** Null until a replica has lent. */
   private StoreAnswer.Lent greatest;
   private VersionVector allPasts = VersionVector.EMPTY;
 
-  BorrowDot(Request.Write write, ReplyTarget target, EventContext context) {
-    super(write, write.level(), target, context);
-    this.write = write;
+  BorrowDot(Request.Write write, WriteCoordination whole, EventContext context) {
+    super(write, whole, context);
   }
 
   @Override
@@ -41,44 +28,43 @@ final class BorrowDot extends AskLenders {
     return new LendStep(write.key(), context.seenHlc());
   }
 
+  /** The dot of a replica that is catching up is not used. That replica may lack earlier writes of its actor. */
   @Override
-  boolean take(NodeId replica, StoreAnswer content, EventContext context) {
-    if (content instanceof StoreAnswer.Lent it) {
+  boolean take(NodeId replica, StoreAnswer answer, EventContext context) {
+    if (answer.content() instanceof StoreAnswer.Lent it) {
+      allPasts = allPasts.merge(it.past());
+      context.onSeen(it.past().greatestHlc());
+    } else if (answer.equals(LendStep.NEEDS_PUT)) {
+      context.end(this);
+      whole.onRecordNeeded(context);
+    }
+    if (answer instanceof StoreAnswer.Lent it) {
       lent[replicas.indexOf(replica)] = it;
       greatest = greatest == null || it.dot().compareTo(greatest.dot()) > 0 ? it : greatest;
-      allPasts = allPasts.merge(it.past());
-    } else if (content.equals(LendStep.NEEDS_PUT)) {
-      giveUp(NEEDS_RECORD, context);
     }
-    return content instanceof StoreAnswer.Lent;
+    return answer.content() instanceof StoreAnswer.Lent;
   }
 
   @Override
-  boolean hasLent() {
-    return greatest != null;
-  }
-
-  @Override
-  void stamp(EventContext context) {
-    if (write.causality().isOverdue(context.now().wallMillis())) {
-      context.reply(target(), Refusals.of(StoreStep.Put.OVERDUE));
-      return;
-    }
+  void stamp(int informed, EventContext context) {
     var chosen = chosen();
-    context.onSeen(chosen.dot().hlc());
-    var record = new StoredRecord(chosen.past().with(chosen.dot()),
-        List.of(new Sibling(chosen.dot(), write.content())));
-    context.open(WriteCoordination.ofStamped(write.within(restMillis(write.key(), context)),
-        new StoreAnswer.Stored(chosen.dot(), record, StoreAnswer.Before.NOTHING), null, target(), context));
+    if (chosen == null || !write.causality().isKnownTo(chosen.past())) {
+      whole.onRecordNeeded(context);
+    } else {
+      whole.onDot(chosen, informed, context);
+    }
   }
 
-  /** The first replica that is not behind, so that the version vector has few actors. Otherwise the greatest dot. */
+  /**
+   * The first replica that is not behind, so that the version vector has few actors. If each lacks a write of another
+   * one, the greatest dot leaves that write as an older sibling. That is enough for a client that asks for no versions.
+   */
   private StoreAnswer.Lent chosen() {
     for (var it : lent) {
       if (it != null && it.past().covers(allPasts)) {
         return it;
       }
     }
-    return greatest;
+    return greatest != null && whole.isPlain() && greatest.dot().hlc() > allPasts.greatestHlc() ? greatest : null;
   }
 }

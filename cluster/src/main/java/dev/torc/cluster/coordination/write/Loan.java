@@ -35,7 +35,10 @@ final class Loan {
   /** The writes that the lender has not acknowledged, and one more while writes are stamped. */
   private int uses = 1;
 
-  /** @param held with the elements of all writes */
+  /**
+   * @param lender null if the actor is a fresh one, which no other write gets
+   * @param held with the elements of all writes
+   */
   Loan(NodeId lender, long actor, StoredRecord held, LoanStep.Return giving) {
     this.lender = lender;
     this.actor = actor;
@@ -43,8 +46,14 @@ final class Loan {
     this.giving = giving;
   }
 
-  NodeId lender() {
-    return lender;
+  /** Whether the replication has brought its write to the lender. */
+  boolean isSettledBy(WriteReplication replication) {
+    return lender != null && replication.hasAcknowledged(lender);
+  }
+
+  /** The writes follow this record too. */
+  void add(StoredRecord record) {
+    held = held.merge(record);
   }
 
   /** Whether the write keeps none of the values that the outlines omit. */
@@ -58,9 +67,8 @@ final class Loan {
   }
 
   private StoreStep.Put put(Request.Write write, EventContext context) {
-    var content = write.keepsExpiry() ? KeepExpiryCoordination.content(write, held, context) : write.content();
-    return new StoreStep.Put(write.key(), content, write.causality(), context.seenHlc(), context.config().siblings(),
-        write.elements());
+    return ReplicateCoordination.put(
+        write.keepsExpiry() ? write.withExpiryOf(held, context.now().wallMillis()) : write, context);
   }
 
   /** Answers as {@link StoreStep.Put}. A write that is stamped is one more use. */
@@ -77,7 +85,7 @@ final class Loan {
   }
 
   void endUse(EventContext context) {
-    if (--uses == 0) {
+    if (--uses == 0 && lender != null) {
       context.tell(lender, giving);
     }
   }

@@ -14,7 +14,6 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
 
 /**
  * Brings one write to each replica of its key. A live replica gets the record. If a replica is down, fails or is
@@ -23,8 +22,9 @@ import java.util.function.Predicate;
  * <p>
  * Hints are written at every level, because they are how a replica gets what it missed. They count towards W only at a
  * level that says so. There, either the replica or its fallback fills the replica's place, and no node fills two
- * places. A hint on this node fills none, because this node has already been counted. A hint for a replica that is late
- * counts only when that replica is given up ({@link Quorum}). A read would wait for it, and not find the hint.
+ * places. A hint on this node fills none if this node has stamped the write, because it is counted already. A hint for
+ * a replica that is late counts only when that replica is given up ({@link Quorum}). A read would wait for it, and not
+ * find the hint.
  *
  * <p>
  * A fallback can be silent itself. Then the next one gets the hint after the same wait. When the write ends, this node
@@ -58,8 +58,14 @@ final class WriteReplication {
 
   /** Hints that this node's own store has not confirmed yet. */
   private int openOwn;
-  /** Whether one of these steps is the record itself. Their answers look alike, so it counts with the last one. */
-  private boolean awaitsOwnMerge;
+  /**
+   * Whether one of these steps fills a place, as its replica or its fallback. Their answers look alike, so it counts
+   * with the last one.
+   */
+  private boolean fillsPlace;
+
+  /** Whether this node may be a fallback, because it has no copy that is counted. */
+  private boolean isLent;
   /** The replicas that get the record from another one. */
   private List<NodeId> passedOn = List.of();
 
@@ -89,13 +95,10 @@ final class WriteReplication {
     return place >= 0 && (acknowledged & bit(place)) != 0;
   }
 
-  /** Whether the replicas that pass the test are enough for the level. */
-  boolean isQuorum(Predicate<NodeId> test) {
-    return quorum.isReachedBy(Quorum.places(counting.nodes(), test));
-  }
-
-  boolean awaitsOwnStore() {
-    return openOwn > 0;
+  /** Whether the replica may still acknowledge the record. */
+  boolean awaits(NodeId node) {
+    int place = replicas.indexOf(node);
+    return place >= 0 && ((acknowledged | lost) & bit(place)) == 0;
   }
 
   /** Whether each replica has the record or a hint. */
@@ -134,10 +137,10 @@ final class WriteReplication {
   void beginLent(StoredRecord stamped, EventContext context) {
     record = stamped;
     int self = replicas.indexOf(context.self());
+    isLent = true;
     if (self >= 0) {
-      own |= bit(self);
       openOwn++;
-      awaitsOwnMerge = true;
+      fillsPlace = true;
       context.ask(by, context.self(), new StoreStep.Merge(key, record));
     }
     send(self, context);
@@ -185,11 +188,12 @@ final class WriteReplication {
   void onTaken(NodeId node, EventContext context) {
     int place = replicas.indexOf(node);
     if (node.equals(context.self())) {
-      if (--openOwn == 0 && awaitsOwnMerge) {
-        awaitsOwnMerge = false;
-        onAcknowledged(place);
+      if (--openOwn > 0 || !fillsPlace) {
+        return;
       }
-    } else if (place >= 0) {
+      fillsPlace = false;
+    }
+    if (place >= 0) {
       onAcknowledged(place);
     } else {
       place = fallbacks.placeOf(node);
@@ -218,11 +222,12 @@ final class WriteReplication {
     int place = replicas.indexOf(node);
     if (node.equals(context.self())) {
       openOwn--;
-      if (awaitsOwnMerge) {
-        awaitsOwnMerge = false;
-        onLost(place, context);
+      if (!fillsPlace) {
+        return;
       }
-    } else if (place >= 0) {
+      fillsPlace = false;
+    }
+    if (place >= 0) {
       onLost(place, context);
       if (!context.isLive(node)) {
         // It may have had the only copy for its data centre.
@@ -316,7 +321,8 @@ final class WriteReplication {
 
   private void addFallbacks(int place, EventContext context) {
     if (fallbacks == null) {
-      fallbacks = Fallbacks.ofWrite(key, replicas, record, context);
+      fallbacks = Fallbacks.ofWrite(key, replicas, record, isLent && countsHints && Fallbacks.isMember(context),
+          context);
       askedAtMillis = new long[replicas.size()];
     }
     var node = fallbacks.take(place, context);
@@ -326,14 +332,20 @@ final class WriteReplication {
     } else {
       asked |= bit(place);
       askedAtMillis[place] = context.now().steadyMillis();
+      if (node.equals(context.self())) {
+        openOwn++;
+        fillsPlace = true;
+      }
       context.ask(by, node, new HintStep.Keep(replicas.nodes().get(place), key, record));
     }
   }
 
   private void keep(int place, EventContext context) {
     own |= bit(place);
-    openOwn++;
-    context.ask(by, context.self(), new HintStep.Keep(replicas.nodes().get(place), key, record));
+    if (!replicas.nodes().get(place).equals(context.self())) {
+      openOwn++;
+      context.ask(by, context.self(), new HintStep.Keep(replicas.nodes().get(place), key, record));
+    }
   }
 
   private void failUnlessReplaced(int place) {

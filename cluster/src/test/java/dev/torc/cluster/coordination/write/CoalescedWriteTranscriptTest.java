@@ -7,11 +7,9 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
-import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
@@ -21,7 +19,7 @@ import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Clients that set one key at the same time. */
+/** Clients that set one key at the same time. At ONE, the first write has the ids 0 and 1, and its step has 2. */
 class CoalescedWriteTranscriptTest extends Transcript {
   private static final long LINE = 5;
   private static final StoredRecord FIRST_VALUE = record("a", 1, 1);
@@ -29,147 +27,84 @@ class CoalescedWriteTranscriptTest extends Transcript {
 
   @Test
   void theLastOfTheWritesThatWaitReplacesTheOthers() {
-    says(ask(1, plain("a")), store(1, put("a")));
-    says(ask(2, plain("b")));
-    says(ask(3, plain("c")));
-    stores(1, stored(FIRST_VALUE));
-    says(answers(3, merged()), reply(1, written(FIRST_VALUE)), store(6, putAfter("c", 1)));
-    answers(4, merged());
-    assertThat(stores(6, stored(LAST_VALUE))).noneMatch(Effect.Reply.class::isInstance);
-    says(answers(7, merged()), reply(2, written(LAST_VALUE)), reply(3, written(LAST_VALUE)));
-    answers(8, merged());
+    says(ask(1, plain("a", LINE)), store(2, putAfter("a", 0)));
+    says(ask(2, plain("b", LINE)));
+    says(ask(3, plain("c", LINE + 1)));
+    assertThat(coordinator.open()).isEqualTo(3);
+
+    assertThat(stores(2, stored(FIRST_VALUE))).endsWith(reply(1, written(FIRST_VALUE, 1)), store(7, putAfter("c", 1)));
+    assertThat(stores(7, stored(LAST_VALUE))).endsWith(reply(2, written(LAST_VALUE, 1)),
+        reply(3, written(LAST_VALUE, 1)));
+    List.of(3, 4, 8, 9).forEach(id -> answers(id, merged()));
     nothingIsOpen();
   }
 
+  /** A write that joined a running one could rank below a write that was acknowledged before it began. */
   @Test
-  void aLaterDeletionDoesNotPassTheWritesThatWait() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    var deletion = new Request.Write(KEY, Content.TOMBSTONE, false, Causality.BLIND, Asked.terms(Level.QUORUM), LINE);
-    says(ask(3, deletion), store(4, put("b")),
-        store(6, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0)));
-  }
+  void theWritesThatWaitAskAnewAndOnce() {
+    ask(1, plain("a", Level.QUORUM, LINE));
+    says(ask(2, plain("b", Level.QUORUM, LINE + 1)));
+    says(ask(3, plain("c", Level.QUORUM, LINE + 2)));
+    stores(2, lent(FIRST_VALUE));
+    answers(3, lent(FIRST_VALUE));
+    stores(5, merged());
 
-  @Test
-  void aPeersDeletionStartsTheWritesThatWait() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    var deletion = Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM);
-    var effects = coordinator.onPeerMessage(0, new PeerMessage.Forward(9, now.wallMillis() + TIMEOUT, 0, deletion),
-        now);
-    says(effects, store(4, put("b")), store(6, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0)));
+    says(answers(6, merged()), reply(1, written(FIRST_VALUE)), store(10, new LendStep(KEY, 1)),
+        send(others(0), 11, 1, new LendStep(KEY, 1)));
   }
 
   @Test
   void aWriteWhoseClientLearnsItsVersionIsNotReplaced() {
-    ask(1, plain("a"));
-    says(ask(2, write("b", Level.QUORUM)), store(3, put("b")));
-    says(ask(3, plain("c")));
-    assertThat(ask(4, write("d", Level.QUORUM))).hasSize(2);
+    ask(1, plain("a", LINE));
+
+    says(ask(2, overwrite("b", Level.ONE)), store(4, putAfter("b", 0)));
   }
 
   @Test
-  void writesOfOtherTermsAreNotReplaced() {
-    ask(1, plain("a"));
-    says(ask(2, plain("b", Asked.terms(Level.ALL))), store(3, put("b")));
-    says(ask(3, plain("c", new Terms(Level.QUORUM, 0, TIMEOUT))), store(5, put("c")));
+  void aWriteOfOtherTermsWaitsOnlyForItsOwnLine() {
+    ask(1, plain("a", LINE));
+
+    assertThat(ask(2, plain("b", Level.QUORUM, LINE + 1))).isNotEmpty();
+    says(ask(3, plain("c", Level.ALL, LINE)));
   }
 
   @Test
-  void aLargeValueIsWrittenAlone() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    says(ask(3, plain("v".repeat(LARGE + 1))), store(4, put("b")), store(6, put("v".repeat(LARGE + 1))));
+  void aWriteDoesNotPassOneOfItsLineThatWaits() {
+    ask(1, plain("a", LINE));
+    ask(2, plain("b", LINE + 1));
+
+    says(ask(3, plain("c", Level.QUORUM, LINE + 1)));
   }
 
   @Test
-  void afterARefusalEachWriteIsPerformedAlone() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    ask(3, plain("c"));
-    stores(1, stored(FIRST_VALUE));
-    answers(3, merged());
-    answers(4, merged());
-    says(stores(6, failed(Cause.BUSY, "busy")), store(8, putAfter("b", 1)), store(10, putAfter("c", 1)));
-    says(stores(8, failed(Cause.BUSY, "busy")), reply(2, new Outcome.Refused(Reason.BUSY, "busy")));
-    stores(10, stored(LAST_VALUE));
-    assertThat(answers(11, merged())).contains(reply(3, written(LAST_VALUE)));
+  void aRefusalIsThatOfAllWhichTheWriteReplaces() {
+    var busy = new Outcome.Refused(Reason.BUSY, "busy");
+    ask(1, plain("a", LINE));
+    ask(2, plain("b", LINE));
+    ask(3, plain("c", LINE));
+    stores(2, stored(FIRST_VALUE));
+
+    says(stores(7, failed(StoreAnswer.Cause.BUSY, "busy")), reply(2, busy), reply(3, busy));
   }
 
   @Test
-  void aRefusedWriteIsNotRepeatedAboveALaterOneOfItsClient() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    afterMillis(LATE + 8);
-    ask(3, plain("c"));
-    afterMillis(LATE + 8);
-    says(stores(4, failed(Cause.BUSY, "busy")), reply(2, new Outcome.Refused(Reason.BUSY, "busy")));
+  void onlyTheWritesOfItsLineWaitForALateOne() {
+    ask(1, plain("a", LINE));
+    ask(2, plain("b", LINE + 1));
+    ask(3, plain("c", LINE));
+
+    assertThat(afterMillis(LATE + 8)).filteredOn(it -> it instanceof Effect.Store || it instanceof Effect.Send)
+        .singleElement().asString().doesNotContain("payload=c");
+    assertThat(coordinator.open()).isEqualTo(3);
   }
 
-  @Test
-  void writesDoNotWaitForALateOne() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    assertThat(afterMillis(LATE + 8)).contains(store(4, put("b")));
+  private static Request.Write plain(String value, long line) {
+    return plain(value, Level.ONE, line);
   }
 
-  @Test
-  void aHiddenWriteIsReplacedByTheNextOneInsteadOfBeingRepeated() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    stores(1, stored(FIRST_VALUE));
-    says(answers(3, hidden()), store(6, putAfter("b", 1)));
-    stores(6, stored(LAST_VALUE));
-    says(answers(7, merged()), reply(1, written(LAST_VALUE)), reply(2, written(LAST_VALUE)));
-    answers(8, merged());
-    nothingIsOpen();
-  }
-
-  @Test
-  void aWriteIsHandedOnOnce() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    stores(1, stored(FIRST_VALUE));
-    answers(3, hidden());
-    ask(3, plain("c"));
-    stores(6, stored(LAST_VALUE));
-    assertThat(answers(8, hidden())).contains(announce(Effect.Event.WRITTEN_ABOVE));
-  }
-
-  @Test
-  void ifTheNextWriteIsRefusedTheHiddenOneIsUncertain() {
-    ask(1, plain("a"));
-    ask(2, plain("b"));
-    stores(1, stored(FIRST_VALUE));
-    answers(3, hidden());
-    assertThat(stores(6, failed(Cause.BUSY, "busy"))).hasSize(2).contains(reply(1, new Outcome.Uncertain(
-        "an older value with a later time hides the write, and the write was not repeated")),
-        store(8, putAfter("b", 1)));
-  }
-
-  /** The replica held a later value that the write has not seen. */
-  private static StoreAnswer hidden() {
-    return new StoreAnswer.Merged(new StoreAnswer.Before(9, 8, true));
-  }
-
-  @Test
-  void peersWritesAreReplacedToo() {
-    ask(1, plain("a"));
-    var forward = new PeerMessage.Forward(9, now.wallMillis() + TIMEOUT, 0, plain("b"));
-    says(coordinator.onPeerMessage(4, forward, now));
-    stores(1, stored(FIRST_VALUE));
-    assertThat(answers(3, merged())).contains(store(6, putAfter("b", 1)));
-    stores(6, stored(LAST_VALUE));
-    assertThat(answers(7, merged())).containsExactly(
-        new Effect.Answer(4, new PeerMessage.Forwarded(9, 2, written(LAST_VALUE))));
-  }
-
-  private static Request.Write plain(String value) {
-    return plain(value, Asked.terms(Level.QUORUM));
-  }
-
-  private static Request.Write plain(String value, Terms terms) {
-    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, terms, LINE, List.of(), true);
+  private static Request.Write plain(String value, Level level, long line) {
+    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, Asked.terms(level), line,
+        List.of(), true);
   }
 
   /** After the coordinator has seen a write of this time. */

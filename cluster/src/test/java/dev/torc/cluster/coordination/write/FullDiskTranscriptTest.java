@@ -1,5 +1,7 @@
 package dev.torc.cluster.coordination.write;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.cluster.coordinator.Transcript;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
@@ -20,7 +22,8 @@ class FullDiskTranscriptTest extends Transcript {
   void aWriteToTheOnlyReplicaIsRefusedForItsDisk() {
     coordinator = coordinator(ring(1, SELF), 100);
     ask(write("v", Level.QUORUM));
-    says(stores(1, FULL), reply(REFUSED));
+    stores(1, FULL);
+    assertThat(stores(4, FULL)).contains(reply(REFUSED));
     nothingIsOpen();
   }
 

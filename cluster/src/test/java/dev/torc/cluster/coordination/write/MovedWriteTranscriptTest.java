@@ -4,30 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordinator.Transcript;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyExamples;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,8 +30,6 @@ class MovedWriteTranscriptTest extends Transcript {
   private static final StoreAnswer MOVED = new StoreAnswer.Moved(AFTER.epoch());
   private static final long HLC = 5 << 16;
   private static final StoredRecord MINE = record("v", 9, HLC);
-  private static final StoredRecord ABOVE = record("v", 10, HLC + 8);
-  private static final StoreAnswer LATER = new StoreAnswer.Merged(new Before(HLC + 7, 8, true));
 
   @BeforeEach
   void fiveNodes() {
@@ -59,54 +47,21 @@ class MovedWriteTranscriptTest extends Transcript {
   }
 
   @Test
-  void ifAnOlderValueHidesItThisNodeMakesItAgainWithoutACopyOfItsOwn() {
-    for (var level : List.of(Level.QUORUM, Level.SLOPPY)) {
-      fiveNodes();
-      moveAfterTheFirstDot(level);
-      says(answers(4, LATER));
-      assertThat(madeAgain(answers(5, merged())).known()).isEqualTo(MINE);
-      assertThat(receivers(stores(7, stored(ABOVE)))).containsExactlyElementsOf(OWNERS);
-      says(answers(8, merged()));
-      says(answers(9, merged()),
-          reply(new Outcome.Written(new Dot(10, HLC + 8), true, Context.of(ABOVE.version()), 2)));
-      answers(10, merged());
-      nothingIsOpen();
-    }
-  }
-
-  @Test
-  void soItDoesIfTheSlotMovesBeforeItsOwnStoreHasMadeItAgain() {
-    ask(write("v", Level.QUORUM));
-    stores(1, stored(MINE));
-    assertThat(answers(2, LATER)).hasAtLeastOneElementOfType(Effect.Store.class);
-    stores(4, MOVED);
-    assertThat(madeAgain(coordinator.onRing(AFTER, now)).known()).isEqualTo(MINE);
-    assertThat(receivers(stores(5, stored(ABOVE)))).containsExactlyElementsOf(OWNERS);
-  }
-
-  @Test
   void aFormerReplicaIsNoFallbackWhileAllOwnersAreLive() {
-    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Asked.terms(Level.SLOPPY)));
-    stores(2, held(StoredRecord.EMPTY));
-    coordinator.onRing(AFTER, now);
-    answers(3, held(StoredRecord.EMPTY));
-    assertThat(receivers(stores(5, stored(MINE)))).containsExactlyElementsOf(OWNERS);
-    says(answers(6, merged()));
-    says(answers(7, merged()), reply(written(MINE, 2)));
+    moveAfterTheFirstDot(Level.SLOPPY);
+
+    says(answers(4, merged()));
+    says(answers(5, merged()), reply(written(MINE, 2)));
   }
 
   @Test
-  void atAQuorumAFormerReplicaIsNoFallbackForAnOwnerThatIsDown() {
-    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Asked.terms(Level.QUORUM)));
-    stores(2, held(StoredRecord.EMPTY));
-    coordinator.onRing(AFTER, now);
-    answers(3, held(StoredRecord.EMPTY));
-    coordinator.onPeerDown(OWNERS.getFirst(), now);
-    var sent = stores(5, stored(MINE)).stream()
-        .flatMap(it -> it instanceof Effect.Send send && OWNERS.contains(send.to()) ? Stream.of(send) : Stream.empty())
-        .map(it -> ((PeerMessage.Perform) it.message()).id() - FIRST).toList();
-    says(answers(sent.getFirst(), merged()));
-    assertThat(answers(sent.getLast(), merged())).hasAtLeastOneElementOfType(Effect.Reply.class);
+  void beforeItsStampTheWriteAsksTheNewOwners() {
+    ask(write("v", Level.QUORUM));
+    stores(1, MOVED);
+
+    assertThat(coordinator.onRing(AFTER, now)).hasSize(2).allMatch(it -> it instanceof Effect.Send send
+        && OWNERS.contains(send.to()) && send.message() instanceof PeerMessage.Perform perform
+        && EpochStep.within(perform.step()) instanceof LoanStep.Take);
   }
 
   @Test
@@ -130,14 +85,6 @@ class MovedWriteTranscriptTest extends Transcript {
     stores(1, stored(MINE));
     answers(2, MOVED);
     return coordinator.onRing(AFTER, now);
-  }
-
-  private static HintStep.PutKept madeAgain(List<Effect> effects) {
-    var put = effects.stream().filter(Effect.Store.class::isInstance).map(Effect.Store.class::cast)
-        .map(it -> (HintStep.PutKept) EpochStep.within(it.step())).findFirst().orElseThrow();
-    assertThat(put.put().hidden()).contains(new StoreStep.Hidden(new Dot(9, HLC), HLC + 7));
-    assertThat(put.owners()).isEqualTo(OWNERS);
-    return put;
   }
 
   /** The nodes that get the record. */

@@ -260,7 +260,7 @@ public final class ClientOracle {
     int required = cluster.required(operation.node, key, Level.STRONG);
     of(key).acknowledged[required].or(seen);
     seen.stream().forEach(number -> onQuorum(key, number));
-    stored.ifPresent(dot -> shown.onAcknowledged(key, history.number(dot), operation.begun, required));
+    stored.ifPresent(dot -> shown.onAcknowledged(key, history.number(dot), operation.begun, required, true));
   }
 
   private void onWritten(Operation operation, Request.Write write, Outcome.Written written) {
@@ -288,7 +288,7 @@ public final class ClientOracle {
         () -> "write " + operation.write + " at " + write.level() + " is on " + holders);
     int lasting = Math.min(required, cluster.requiredOfNext(operation.node, write.key(), write.level()));
     if (lasting >= Level.QUORUM.required(replicas) || lasting > 0 && !isAtFormerOwner(write.key(), history, number)) {
-      shown.onAcknowledged(write.key(), number, operation.begun, lasting);
+      shown.onAcknowledged(write.key(), number, operation.begun, lasting, write.dependsOnRank());
       of(write.key()).acknowledged[lasting].set(number);
     }
     if (lasting >= Level.QUORUM.required(replicas)) {

@@ -241,14 +241,6 @@ public class Mutant {
     return SimConfig.SKEW_MILLIS;
   }
 
-  /**
-   * Additional effects after the connection to a peer broke. They are performed before the coordinator receives the
-   * event.
-   */
-  public List<Effect> onPeerDown(SimNode node, int peer) {
-    return List.of();
-  }
-
   /** The settings of the reaper. */
   public ReapingConfig reaping(ReapingConfig config) {
     return config;

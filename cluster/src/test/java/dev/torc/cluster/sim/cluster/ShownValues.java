@@ -23,8 +23,9 @@ final class ShownValues {
    * @param begun the place of its start in the order of all events
    * @param ended the place of its acknowledgement
    * @param holders how many replicas held it then
+   * @param overwrites false if it has a context, and so stays beside the writes that the context lacks
    */
-  private record Done(int number, long begun, long ended, int holders) {}
+  private record Done(int number, long begun, long ended, int holders, boolean overwrites) {}
 
   private final SimCluster cluster;
   private final TreeMap<Key, List<Done>> writes = new TreeMap<>();
@@ -39,8 +40,8 @@ final class ShownValues {
     return ++events;
   }
 
-  void onAcknowledged(Key key, int number, long begun, int holders) {
-    writes.computeIfAbsent(key, unknown -> new ArrayList<>()).add(new Done(number, begun, next(), holders));
+  void onAcknowledged(Key key, int number, long begun, int holders, boolean overwrites) {
+    writes.computeIfAbsent(key, unknown -> new ArrayList<>()).add(new Done(number, begun, next(), holders, overwrites));
   }
 
   /**
@@ -55,7 +56,7 @@ final class ShownValues {
       return;
     }
     for (var later : writes.get(key)) {
-      boolean isHidden = shown.get().ended < later.begun && later.ended < begun
+      boolean isHidden = later.overwrites && shown.get().ended < later.begun && later.ended < begun
           && meet(shown.get().holders, later.holders) && meet(later.holders, replicas) && !lost.get(later.number);
       cluster.violations().check(!isHidden, Invariant.LATER_WRITE_IS_SHOWN, () -> "a read of " + key.bytes() + " shows "
           + history.dot(shown.get().number) + ", and " + history.dot(later.number) + " was written after it");

@@ -491,9 +491,6 @@ public final class SimDisk {
     var answer = cluster.mutant().perform(store, onKey, node.moment());
     var after = record(onKey.key());
     cluster.oracle().onStep(node.index(), onKey, answer, after);
-    if (after != before) {
-      cluster.batches().onStored(after);
-    }
     if (answer instanceof StoreAnswer.Lent lent) {
       node.onLent(lent.dot());
     }

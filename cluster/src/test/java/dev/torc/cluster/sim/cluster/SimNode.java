@@ -400,7 +400,6 @@ public final class SimNode {
       return;
     }
     cluster.kernel().trace(() -> index + " peer down " + peer.index);
-    perform(loop, cluster.mutant().onPeerDown(this, peer.index));
     if (cluster.moves()) {
       topology.onPeerDown(peer.index);
     }

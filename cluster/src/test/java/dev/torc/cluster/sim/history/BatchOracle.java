@@ -11,7 +11,6 @@ import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
@@ -19,9 +18,7 @@ import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Observes the batches of all executors and recoveries. A batch is decided when the first node sends its outcome. So
@@ -45,7 +42,6 @@ public final class BatchOracle {
   private final Map<Long, List<Round.Group<?>>> open = new TreeMap<>();
   private final Map<Long, Verdict> verdicts = new TreeMap<>();
   private final List<Committed> committed = new ArrayList<>();
-  private final Map<Bytes, Set<Dot>> stamps = new TreeMap<>();
 
   public BatchOracle(SimKernel kernel, Violations violations, CausalOracle causal) {
     this.kernel = kernel;
@@ -56,19 +52,6 @@ public final class BatchOracle {
   /** In the order of their decisions. */
   public List<Committed> committed() {
     return committed;
-  }
-
-  /** How many dots the plain writes of this value have had in stores. Some are borrowed. */
-  public int stamps(Bytes value) {
-    return stamps.getOrDefault(value, Set.of()).size();
-  }
-
-  public void onStored(StoredRecord record) {
-    for (var sibling : record.siblings()) {
-      if (sibling.dot().actor() != Dot.BATCHES) {
-        stamps.computeIfAbsent(sibling.content().value(), value -> new TreeSet<>()).add(sibling.dot());
-      }
-    }
   }
 
   public void onRound(Round<?> round) {

@@ -5,6 +5,7 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
+import dev.torc.cluster.storage.FarWrites;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
@@ -133,6 +134,7 @@ public final class CausalOracle {
       case LoanStep loan -> {
         if (answer instanceof StoreAnswer.LentActor it) {
           lentActors.add(it.actor());
+          lentActors.add(FarWrites.actor(it.actor()));
         }
       }
       case StoreStep.Merge merge -> {
@@ -181,10 +183,17 @@ public final class CausalOracle {
       var dot = sibling.dot();
       if (unusedDots.remove(dot)) {
         onApplied(WriteNumbers.of(sibling.content()), dot);
-      } else if (lentActors.contains(dot.actor()) && follows(key) && !of(key).has(dot)) {
+      } else if (follows(key) && !of(key).has(dot) && (lentActors.contains(dot.actor()) || isFresh(sibling, key))) {
         onBorrowed(sibling, record, of(key));
       }
     }
+  }
+
+  /** Whether a client's write has an actor that its coordinator has drawn for one loan. */
+  private boolean isFresh(Sibling written, Key key) {
+    long actor = written.dot().actor();
+    return actor != Dot.BATCHES && causalities.containsKey(WriteNumbers.of(written.content()))
+        && of(key).covered(VersionVector.of(new Dot(actor, Long.MAX_VALUE))).isEmpty() && lentActors.add(actor);
   }
 
   /** A write with a context has seen only that. So a sibling that its dot covers by mistake is found to be lost. */
@@ -207,7 +216,6 @@ public final class CausalOracle {
       past.or(seen);
     }
     past.or(history.covered(put.causality().seen()));
-    addFirst(put, history, past);
     seen.or(past);
     boolean follows = history.number(dot) < 0;
     for (int i = seen.nextSetBit(0); i >= 0; i = seen.nextSetBit(i + 1)) {
@@ -215,20 +223,7 @@ public final class CausalOracle {
     }
     violations.check(follows, Invariant.DOTS_FOLLOW_THEIR_PAST, () -> dot + " at node " + node);
     seen.set(history.add(dot, past));
-    onPut(put, dot);
-  }
-
-  /** A write that is repeated has also seen what it had seen the first time. */
-  private static void addFirst(StoreStep.Put put, KeyHistory history, BitSet past) {
-    put.hidden().map(hidden -> history.number(hidden.dot())).filter(number -> number >= 0)
-        .ifPresent(number -> past.or(history.past(number)));
-  }
-
-  /** A write is applied once, or again by the same coordinator. */
-  private void onPut(StoreStep.Put put, Dot dot) {
-    long write = WriteNumbers.of(put.content());
-    put.hidden().ifPresent(hidden -> applied.remove(write, hidden.dot()));
-    onApplied(write, dot);
+    onApplied(WriteNumbers.of(put.content()), dot);
   }
 
   /**
@@ -285,11 +280,10 @@ public final class CausalOracle {
       var all = history.covered(stored.record().version());
       var past = put.causality().context().map(history::covered).orElse(all);
       past.or(put.causality().latestOnly() ? all : history.covered(put.causality().seen()));
-      addFirst(put, history, past);
       violations.check(history.number(stored.dot()) < 0, Invariant.DOTS_FOLLOW_THEIR_PAST,
           () -> stored.dot().toString());
       history.add(stored.dot(), past);
-      onPut(put, stored.dot());
+      onApplied(WriteNumbers.of(put.content()), stored.dot());
     }
     var seen = history.covered(after.version());
     if (!after.isEmpty()) {

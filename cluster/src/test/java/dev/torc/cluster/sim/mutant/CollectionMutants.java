@@ -5,7 +5,6 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.time.Moment;
@@ -22,18 +21,6 @@ import java.util.TreeMap;
 /** Stores that break one rule of collections each. */
 public final class CollectionMutants {
   private CollectionMutants() {}
-
-  /** A replica does not report a collection that a deletion has not seen. */
-  public static final class HidesWhatIsUnseen extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      var answer = super.perform(store, step, now);
-      return answer instanceof StoreAnswer.Merged merged
-          ? new StoreAnswer.Merged(
-              new Before(merged.before().rank(), merged.before().actor(), merged.before().isLive()))
-          : answer;
-    }
-  }
 
   /** The record of a key does not say which elements were deleted. */
   public static final class ForgetsWhatIsDeleted extends Mutant {

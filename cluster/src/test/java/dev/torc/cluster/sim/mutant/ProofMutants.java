@@ -68,12 +68,13 @@ public final class ProofMutants {
     }
   }
 
-  /** The acknowledgement of an empty replica counts as any other. */
+  /** The acknowledgement of an empty replica counts as any other, and so does its answer to a write that asks. */
   public static final class CountsAnEmptyDiskInAMajority extends Mutant {
     @Override
     public List<PeerMessage.Single> received(SimNode node, PeerMessage.Single message) {
       return List.of(message instanceof PeerMessage.Performed done
-          ? new PeerMessage.Performed(done.id(), done.hlc(), done.answer().withoutLoss())
+          ? new PeerMessage.Performed(done.id(), done.hlc(),
+              done.answer().content() instanceof StoreAnswer.Lent lent ? lent : done.answer().withoutLoss())
           : message);
     }
   }

@@ -3,15 +3,10 @@ package dev.torc.cluster.sim.mutant;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -84,28 +79,6 @@ public final class ReplyMutants {
       var told = last == null ? written : last;
       last = written;
       return new Effect.Reply(reply.request(), told);
-    }
-  }
-
-  /** Ignores later writes that replicas held before its own write. */
-  public static final class HearsOfNoLaterWrite extends Mutant {
-    @Override
-    public List<PeerMessage.Single> received(SimNode node, PeerMessage.Single message) {
-      return message instanceof PeerMessage.Performed done && done.answer() instanceof StoreAnswer.Merged
-          ? List
-              .of(new PeerMessage.Performed(done.id(), done.hlc(), new StoreAnswer.Merged(StoreAnswer.Before.NOTHING)))
-          : List.of(message);
-    }
-  }
-
-  /** Acknowledges a write that another one has replaced, although an older value hides both. */
-  public static final class TakesReplacedForShown extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      var answer = super.perform(store, step, now);
-      return step instanceof StoreStep.Put put && answer instanceof StoreAnswer.Held held
-          ? new StoreAnswer.Stored(put.hidden().orElseThrow().dot(), held.record(), StoreAnswer.Before.NOTHING, 0)
-          : answer;
     }
   }
 

@@ -179,43 +179,6 @@ final class ShellMutants {
     }
   }
 
-  /** Forwards a write to another replica after the first one went down, although that one may have applied it. */
-  static final class ForwardsAgain extends Mutant {
-    private final TreeMap<Long, Effect.Send> forwards = new TreeMap<>();
-
-    @Override
-    public List<Effect> effects(SimNode node, List<Effect> effects) {
-      for (var effect : effects) {
-        if (effect instanceof Effect.Send send && send.message() instanceof PeerMessage.Forward forward) {
-          forwards.put(forward.id(), send);
-        }
-      }
-      return effects;
-    }
-
-    @Override
-    public List<PeerMessage.Single> received(SimNode node, PeerMessage.Single message) {
-      if (message instanceof PeerMessage.Forwarded done) {
-        forwards.remove(done.id());
-      }
-      return List.of(message);
-    }
-
-    @Override
-    public List<Effect> onPeerDown(SimNode node, int peer) {
-      var again = new ArrayList<Effect>();
-      for (var send : List.copyOf(forwards.values())) {
-        if (node.cluster().indexOf(send.to()) == peer && send.message() instanceof PeerMessage.Forward forward) {
-          node.cluster().ring().preferenceList(forward.request().key().slot()).nodes().stream()
-              .filter(other -> !other.equals(send.to())).findFirst()
-              .ifPresent(other -> again.add(new Effect.Send(other, forward)));
-          forwards.remove(forward.id());
-        }
-      }
-      return again;
-    }
-  }
-
   /** Performs requests after their deadline. */
   static final class TakesLateMessages extends Mutant {
     @Override

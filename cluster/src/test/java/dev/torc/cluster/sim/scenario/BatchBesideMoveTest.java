@@ -50,7 +50,7 @@ class BatchBesideMoveTest {
 
   /** No batch passes, as while two next owners copy the slot. */
   @Test
-  void aPlainWriteThatWaitsToBeOrderedIsPlainAgainWhenItsSlotMoves() {
+  void aContendedWriteIsPlainWhileItsSlotMoves() {
     var test = new Schedule().begin(4, true, KEY);
     int[] replicas = test.replicas(KEY);
     var node = test.cluster.node(replicas[0]);
@@ -61,13 +61,10 @@ class BatchBesideMoveTest {
     assertThat(test.call(client, "SET " + KEY + " 1")).containsExactly("+OK");
     test.hold(SlotStep.IsReady.class, Schedule.ANY);
     test.hold(BatchStep.Prepare.class, Schedule.ANY);
-    var read = test.hold(StoreStep.Fetch.class, replicas[0]);
-    var replies = test.pipe(client, "SET " + KEY + " 2");
-    read.awaitOne();
 
     node.topology().change(new OperatorChange.Stand(test.cluster.node(replicas[2]).id(), TopologyMember.Standing.OUT));
     test.passUntil(() -> node.ring().preferenceList(Schedule.key(KEY).slot()).isMoving());
-    read.release();
+    var replies = test.pipe(client, "SET " + KEY + " 2");
     test.passUntil(() -> !replies.isEmpty());
     assertThat(replies).containsExactly("+OK");
   }

@@ -13,6 +13,7 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.mutant.CollectionMutants;
+import dev.torc.cluster.sim.mutant.LendingMutants;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
@@ -41,7 +42,7 @@ class CollectionBesideDeletionTest {
   @Test
   void theDeletionOfAKeyCoversFieldsThatItsCoordinatorMissed() {
     assertThat(deletedBehind(Mutant.NONE)).isEmpty();
-    assertThat(deletedBehind(new CollectionMutants.HidesWhatIsUnseen())).containsExactly("a=1");
+    assertThat(deletedBehind(new LendingMutants.AsksOnlyItself())).containsExactly("a=1");
   }
 
   private List<String> deletedBehind(Mutant mutant) {

@@ -168,28 +168,6 @@ class CommitScheduleTest {
     copies.release();
     assertThat(plain.outcome()).isInstanceOf(Outcome.Written.class);
     assertThat(test.get(second, "k").reply()).isEqualTo("100");
-    assertThat(test.cluster.counts()).doesNotContainKey(Effect.Event.WRITTEN_ABOVE);
-  }
-
-  /** No batch takes part. The judge of the simulation allows exactly this. */
-  @Test
-  void aPlainWriteThatIsMadeAgainCanBeSeenTwice() {
-    test.cluster.node(third).setClock(SimConfig.SKEW_MILLIS / 2);
-    var later = test.hold(StoreStep.Merge.class, third);
-    var apart = test.hold((node, effect) -> node.index() == third && effect instanceof Effect.Answer);
-    test.set(third, "k", "v");
-    var earlier = test.hold(StoreStep.Merge.class, executor, second, third);
-    var twice = test.set(executor, "k", "s");
-    earlier.awaitOne();
-    test.hold(StoreStep.Fetch.class, second, third);
-    assertThat(test.get(second, "k").reply()).isEqualTo("s");
-    later.release();
-    apart.release();
-    test.pass(400);
-    assertThat(test.get(second, "k").reply()).isEqualTo("v");
-    earlier.release();
-    assertThat(twice.outcome()).isInstanceOf(Outcome.Written.class);
-    assertThat(test.get(second, "k").reply()).isEqualTo("s");
   }
 
   @Test

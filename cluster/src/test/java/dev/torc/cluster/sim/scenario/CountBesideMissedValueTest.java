@@ -38,11 +38,11 @@ class CountBesideMissedValueTest {
   }
 
   @Test
-  void itCountsOnceBesideACollection() {
+  void aCollectionRefusesItAndStays() {
     miss("HSET %s f v");
 
-    assertThat(call(behind, Level.QUORUM, "INCR %s")).containsExactly(":1");
-    assertThat(call(informed, Level.ALL, "GET %s")).containsExactly("$1 1");
+    assertThat(call(behind, Level.QUORUM, "INCR %s").getFirst()).startsWith("-WRONGTYPE");
+    assertThat(call(informed, Level.ALL, "HGET %s f")).containsExactly("$1 v");
   }
 
   private void miss(String line) {

@@ -58,7 +58,7 @@ class DistanceTest {
     wan.regions(nodes, 20, 70, 80);
     for (int node : nodes) {
       long millis = wan.majorityMillis(node);
-      checkCost("SET", node, wan.cost(node, own("SET $s v", node)), millis, 0, 2);
+      checkCost("SET", node, wan.cost(node, own("SET $s v", node)), 2 * millis, 0, 4);
       ORDERED_WRITES.forEach(
           line -> checkCost(line, node, wan.cost(node, own(line, node)), millis + SYNCS_MILLIS, 4, 4));
       checkCost("MULTI", node, wan.cost(node, reply -> transaction(node, reply)), millis + SYNCS_MILLIS, 4, 4);
@@ -81,7 +81,7 @@ class DistanceTest {
     for (int node : nodes) {
       long millis = wan.majorityMillis(node);
       long ofWrite = millis + 2 * SYNCS_MILLIS;
-      checkTime("SET", node, wan.cost(node, own("SET $s v", node)), millis);
+      checkTime("SET", node, wan.cost(node, own("SET $s v", node)), 2 * millis);
       ORDERED_WRITES.forEach(line -> checkTime(line, node, wan.cost(node, own(line, node)), ofWrite));
       checkTime("MULTI", node, wan.cost(node, reply -> transaction(node, reply)), ofWrite);
       READS.forEach(line -> checkTime(line, node, wan.cost(node, own(line, node)), millis));

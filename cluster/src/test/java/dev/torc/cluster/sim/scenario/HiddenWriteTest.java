@@ -13,7 +13,7 @@ import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.sim.mutant.ReplyMutants;
+import dev.torc.cluster.sim.mutant.LendingMutants;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
@@ -22,8 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The coordinator of a write has a slow clock, and its store missed the previous write. So the new write gets the
- * earlier dot. Reads must show the new write all the same.
+ * The coordinator of a write has a slow clock, and its store missed the previous write. Reads must show the new write
+ * all the same.
  */
 class HiddenWriteTest {
   private static final Key KEY = Key.of(Bytes.of("key"));
@@ -35,7 +35,7 @@ class HiddenWriteTest {
   private SimCluster cluster;
 
   @Test
-  void aReadShowsTheLaterOfTwoWritesThoughItsDotWasTheEarlier() {
+  void aReadShowsTheLaterOfTwoWritesThoughItsClockWasTheEarlier() {
     for (var level : List.of(Level.QUORUM, Level.SLOPPY, Level.ALL)) {
       var later = scenario(level, false, Mutant.NONE);
       assertThat(later.isLive(0)).isTrue();
@@ -51,33 +51,23 @@ class HiddenWriteTest {
 
   @Test
   void theSimulationFindsAReadOfTheOlderValue() {
-    scenario(Level.QUORUM, false, new ReplyMutants.HearsOfNoLaterWrite());
+    scenario(Level.QUORUM, false, new LendingMutants.AsksOnlyItself());
     assertThat(cluster.violations().found()).containsKey(Invariant.LATER_WRITE_IS_SHOWN);
   }
 
-  /**
-   * Two clients write through the slow node at once. The second write replaces the first one there, and does not wait
-   * for the other replicas. So the first write must not be acknowledged, because reads still show the older value.
-   */
+  /** Two clients write through the slow node at once. The second one may not wait for the other replicas. */
   @Test
-  void aReplacedWriteIsAcknowledgedOnlyIfReadsShowItsSuccessor() {
-    twoAtOnce(Level.ONE, Mutant.NONE);
-    assertThat(outcomes).anyMatch(it -> it instanceof Outcome.Uncertain);
-    assertThat(cluster.violations().found()).isEmpty();
-    twoAtOnce(Level.QUORUM, Mutant.NONE);
-    assertThat(outcomes).hasSize(4).noneMatch(it -> it instanceof Outcome.Uncertain);
-    assertThat(cluster.violations().found()).isEmpty();
-  }
-
-  @Test
-  void theSimulationFindsAReplacedWriteThatIsAcknowledgedTooSoon() {
-    twoAtOnce(Level.ONE, new ReplyMutants.TakesReplacedForShown());
-    assertThat(cluster.violations().found()).containsKey(Invariant.LATER_WRITE_IS_SHOWN);
+  void aWriteBesideAWeakerOneIsCertain() {
+    for (var second : List.of(Level.ONE, Level.QUORUM)) {
+      twoAtOnce(second);
+      assertThat(outcomes).hasSize(4).noneMatch(it -> it instanceof Outcome.Uncertain);
+      assertThat(cluster.violations().found()).isEmpty();
+    }
   }
 
   /** @param second the level of the second write */
-  private void twoAtOnce(Level second, Mutant mutant) {
-    begin(mutant);
+  private void twoAtOnce(Level second) {
+    begin(Mutant.NONE);
     send(SLOW, false, Level.QUORUM);
     pass(3);
     send(SLOW, false, second);

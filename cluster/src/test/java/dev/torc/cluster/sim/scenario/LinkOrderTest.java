@@ -8,6 +8,7 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.Threads;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +42,7 @@ class LinkOrderTest {
         && send.to().equals(schedule.cluster.node(1).id()));
     for (int number = 0; number < WRITES; number++) {
       // Consecutive connections have consecutive loops.
-      schedule.pipe(schedule.connect(0), "SET {a}" + number + " v");
+      schedule.pipe(schedule.connect(0).at(Level.ONE), "SET {a}" + number + " v");
       schedule.pass(1);
     }
     schedule.pass(100);

@@ -8,13 +8,9 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -81,35 +77,6 @@ class NoReplicaTest {
   }
 
   @Test
-  void aWriteOfAnotherKindWaitsForTheEarlierOnesOfItsKey() {
-    var dots = schedule.hold(LendStep.class, other);
-    var earlier = schedule.pipe(schedule.connect(other), "SET a 1", "SET a 2");
-    dots.awaitOne();
-    var last = schedule.set(other, "a", "3");
-    schedule.pass(100);
-    dots.release();
-    assertThat(last.outcome()).isInstanceOf(Outcome.Written.class);
-    assertThat(earlier).containsExactly("+OK", "+OK");
-    assertThat(call("GET a")).containsExactly("$1 3");
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 300})
-  void aStrongWriteHasTheTimeOfAnOrderedRequestAlsoAfterAWait(int waitMillis) {
-    var dots = schedule.hold(LendStep.class, other);
-    schedule.pipe(schedule.connect(other), "SET a 1");
-    dots.awaitOne();
-    var votes = schedule.hold((node, it) -> SimNode.stepOf(it).filter(BatchStep.Prepare.class::isInstance).isPresent());
-    var strong = schedule.send(other, Asked.write(Schedule.key("a"), Content.of(Bytes.of("2")), Level.STRONG));
-    schedule.pass(waitMillis);
-    dots.release();
-    schedule.pass(schedule.cluster.coordinatorConfig().timeoutMillis() - waitMillis);
-    votes.release();
-    assertThat(strong.outcome()).isInstanceOf(Outcome.Written.class);
-    assertThat(call("GET a")).containsExactly("$1 2");
-  }
-
-  @Test
   void aSetThatDependsOnTheRecordSucceedsBesideAFrozenReplica() {
     call("SADD a old");
     schedule.cluster.node(replicas[0]).pause();
@@ -139,21 +106,6 @@ class NoReplicaTest {
     schedule.cluster.node(replicas[0]).resume();
     schedule.pass(2_000);
     assertThat(siblings()).containsExactly("new");
-  }
-
-  /** The mutant of the test above. */
-  @Test
-  void withoutLoansThatWriteDependsOnTheFrozenReplica() {
-    var test = new Schedule() {
-      @Override
-      public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-        return step instanceof LoanStep
-            ? new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "nothing is lent")
-            : super.perform(store, step, now);
-      }
-    }.begin(5, false, "a").withQuickDisks();
-    test.cluster.node(replicas[0]).pause();
-    assertThat(test.send(other, after(Context.NOTHING, "new")).outcome()).isInstanceOf(Outcome.Uncertain.class);
   }
 
   @Test
@@ -193,7 +145,7 @@ class NoReplicaTest {
   }
 
   @Test
-  void aWriteWaitsForAFreeActorAndIsNotForwarded() {
+  void aWriteWaitsForAFreeActor() {
     var loans = LongStream.range(0, 100).boxed().toList();
     Consumer<StoreStep> atAll = step -> IntStream.of(replicas).mapToObj(schedule.cluster::node)
         .forEach(node -> node.disk().store().perform(List.of(step), node.moment()));
@@ -204,6 +156,18 @@ class NoReplicaTest {
     assertThat(sent.isAnswered()).isFalse();
     loans.forEach(loan -> atAll.accept(new LoanStep.Return(Schedule.key("a"), loan)));
     assertThat(sent.outcome()).isInstanceOf(Outcome.Written.class);
+  }
+
+  @Test
+  void ifNoActorBecomesFreeTheWriteTakesAFreshOne() {
+    LongStream.range(0, 100)
+        .forEach(loan -> IntStream.of(replicas).mapToObj(schedule.cluster::node).forEach(node -> node
+            .disk().store().perform(List.of(new LoanStep.Take(Schedule.key("a"), loan, List.of())), node.moment())));
+    var first = schedule.send(other, after(Context.NOTHING, "first"));
+    var second = schedule.send(other, after(Context.NOTHING, "second"));
+
+    assertThat(List.of(first.outcome(), second.outcome())).hasOnlyElementsOfType(Outcome.Written.class);
+    assertThat(siblings()).containsExactlyInAnyOrder("first", "second");
   }
 
   private static Request.Write after(Context context, String value) {
@@ -237,7 +201,7 @@ class NoReplicaTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aCollectionThatASetHasReplacedDoesNotReturnAtItsExpiry(boolean needsActor) {
+  void aCollectionThatASetHasNotSeenStaysBehindIt(boolean needsActor) {
     if (needsActor) {
       call("SADD a old", "DEL a");
     }
@@ -252,7 +216,7 @@ class NoReplicaTest {
     assertThat(replies).containsExactly("+OK");
     assertThat(call("GET a")).containsExactly("$1 v");
     schedule.pass(20_000);
-    assertThat(call("SCARD a", "EXISTS a")).containsExactly(":0", ":0");
+    assertThat(call("SCARD a", "EXISTS a")).containsExactly(":1", ":1");
   }
 
   @Test

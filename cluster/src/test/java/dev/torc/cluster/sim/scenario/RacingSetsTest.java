@@ -34,7 +34,7 @@ class RacingSetsTest {
     });
   }
 
-  /** A write that leaves a collection beside it is made again. One node is no replica. */
+  /** One node is no replica. */
   @Test
   void soDoWritesThatRaceWithTheCreationOfACollection() {
     Seeds.of(3).forEach(seed -> {
@@ -74,12 +74,8 @@ class RacingSetsTest {
     });
   }
 
-  /**
-   * Neither write is made again above the other. So each must find out that the value which hides it is concurrent. It
-   * cannot if its replacement comes from another event loop, and overtakes it on the way to a replica.
-   */
   @Test
-  void deletionsAndTheWritesThatRaceWithThemAreSeldomUncertain() {
+  void deletionsAndTheWritesThatRaceWithThemAreCertain() {
     var outcomes = new ArrayList<Outcome>();
     Seeds.of(6).forEach(seed -> {
       var schedule = new Schedule();
@@ -98,10 +94,9 @@ class RacingSetsTest {
         sent.forEach(it -> outcomes.add(it.outcome()));
       }
     });
-    assertThat(outcomes).filteredOn(it -> !(it instanceof Outcome.Written)).hasSizeLessThan(outcomes.size() / 500);
+    assertThat(outcomes).hasOnlyElementsOfType(Outcome.Written.class);
   }
 
-  /** Large values are not coalesced. So two of them in one pipeline are open at the same time. */
   private static void race(Schedule schedule, String key, int nodes, RandomStream random) {
     schedule.cluster.nodes().forEach(node -> node.disk().take(random.between(1, 4)));
     var set = "SET " + key + " " + "v".repeat(random.nextBoolean() ? 1 : 2 * SimConfig.LARGE_BYTES);

@@ -52,7 +52,7 @@ class SecondCheckTest {
     int[] others = ofA.stream().filter(it -> it != reader).mapToInt(it -> it).toArray();
     int writer = ofB.stream().filter(it -> !ofA.contains(it)).findFirst().orElseThrow();
 
-    var copies = test.hold(StoreStep.Merge.class, reader);
+    var copies = test.hold(StoreStep.Merge.class, reader, others);
     test.set(reader, a, "new");
     copies.awaitOne();
     var checks = test.hold(BatchStep.Check.class, reader, others);

@@ -74,7 +74,7 @@ class StarvedNodesTest {
     IntStream.range(0, 6)
         .forEach(i -> wan.client(wan.connect(i % 3), 5, turn -> reads ? "SET page" + i + " v" : "GET page" + i));
     wan.pass(5_000);
-    var hold = wan.hold(reads ? StoreStep.Fetch.class : StoreStep.Put.class, Schedule.ANY);
+    var hold = wan.hold(reads ? StoreStep.Fetch.class : LendStep.class, Schedule.ANY);
     var reply = wan.pipe(wan.connect(0), command);
     wan.pass(wan.config().timeoutMillis() + 500);
     assertThat(reply).isEmpty();
@@ -105,7 +105,7 @@ class StarvedNodesTest {
         .findFirst().orElseThrow();
     IntStream.range(0, 6).forEach(i -> wan.client(wan.connect(other), 5, turn -> "GET page" + turn));
     wan.pass(5_000);
-    var holds = List.of(wan.hold(late, Schedule.ANY), wan.hold(StoreStep.Put.class, Schedule.ANY));
+    var holds = List.of(wan.hold(late, Schedule.ANY), wan.hold(LendStep.class, Schedule.ANY));
     var reply = wan.pipe(wan.connect(other), "SET late v");
     wan.pass(wan.config().timeoutMillis() + 1_000);
     assertThat(reply).isEmpty();
@@ -116,7 +116,7 @@ class StarvedNodesTest {
 
   /** The write is older than the lag of the batch's rank, and its merges meet the locks of that batch. */
   @Test
-  void aLateWriteIsNotHiddenByABatchThatHasNotSeenIt() {
+  void aLateWriteLearnsOfABatchThatLocksItsKeyAndHidesIt() {
     var wan = recovered();
     int[] nodes = wan.replicas("k");
     wan.call(wan.connect(nodes[0]), "SET k 1");
@@ -132,9 +132,9 @@ class StarvedNodesTest {
     wan.pass(15);
     ends.release();
     wan.pass(1_000);
-    assertThat(set.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(set.outcome()).isInstanceOf(Outcome.Uncertain.class);
     assertThat(increment.reply()).isEqualTo(":2");
-    assertThat(wan.get(nodes[0], "k").reply()).isEqualTo("100");
+    assertThat(wan.get(nodes[0], "k").reply()).isEqualTo("2");
   }
 
   @Test

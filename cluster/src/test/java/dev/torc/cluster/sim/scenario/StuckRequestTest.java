@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
@@ -14,6 +15,10 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -85,7 +90,8 @@ class StuckRequestTest {
   @Test
   void noVoteIsAwaitedOverALinkThatHasJustBecomeLong() {
     var merge = schedule.hold(StoreStep.Merge.class, nodes[0], nodes[1]);
-    schedule.set(nodes[0], "a", "5").outcome();
+    schedule.send(nodes[0], new Request.Write(Schedule.key("a"), Content.of(Bytes.of("5")), false,
+        Causality.after(Context.NOTHING), Asked.terms(Level.QUORUM))).outcome();
     merge.drop();
     makeFarJustNow(nodes[2], 300);
 

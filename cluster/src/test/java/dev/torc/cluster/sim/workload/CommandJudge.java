@@ -12,18 +12,14 @@ import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.cluster.SimRequests;
 import dev.torc.cluster.sim.history.BatchOracle;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -79,9 +75,6 @@ final class CommandJudge {
   private final SimCluster cluster;
   private final List<Asked> ordered = new ArrayList<>();
   private final List<Call<RedisModel.Op, String>> plain = new ArrayList<>();
-  /** The values of the plain writes that a batch has answered. */
-  private final Set<Bytes> inBatches = new TreeSet<>();
-
   CommandJudge(SimCluster cluster) {
     this.cluster = cluster;
   }
@@ -139,11 +132,8 @@ final class CommandJudge {
 
     private void onWritten(Request.Write write, Outcome outcome, long invoked) {
       var put = new RedisModel.Put(write.key().bytes().text(), write.content().value());
-      if (outcome instanceof Outcome.Written written) {
+      if (outcome instanceof Outcome.Written) {
         plain.add(Call.known(client, put, "OK", invoked, cluster.kernel().now()));
-        if (written.dot().actor() == Dot.BATCHES) {
-          inBatches.add(put.value());
-        }
       } else if (!(outcome instanceof Outcome.Refused)) {
         plain.add(Call.unknown(client, put, invoked));
       }
@@ -183,28 +173,10 @@ final class CommandJudge {
     var removals = cluster.expiries().removals().stream().map(it -> new Asked(TASKS, it.program(), it.beganAt()));
     Stream.concat(ordered.stream(), removals)
         .forEach(asked -> addRuns(asked, committed.getOrDefault(asked.number, List.of()), calls));
-    plain.forEach(call -> calls.addAll(Collections.nCopies(times(call), call)));
+    calls.addAll(plain);
     var verdict = Linearizability.check(new RedisModel(), calls);
     cluster.violations().check(verdict instanceof Verdict.Linearizable, Invariant.COMMANDS_ARE_SERIALIZABLE,
         verdict::toString);
-  }
-
-  /**
-   * While two plain writes of a key race, the first value may be seen again after the second. The history of the
-   * clients says whether they race. The stores say only whether the write was made again, which alone excuses nothing.
-   */
-  private int times(Call<RedisModel.Op, String> call) {
-    if (!(call.input() instanceof RedisModel.Put put)) {
-      return 1;
-    }
-    boolean isMadeAgain = cluster.batches().stamps(put.value()) + (inBatches.contains(put.value()) ? 1 : 0) > 1;
-    return isMadeAgain && plain.stream().anyMatch(other -> races(call, put, other)) ? 2 : 1;
-  }
-
-  private static boolean races(Call<RedisModel.Op, String> call, RedisModel.Put put,
-      Call<RedisModel.Op, String> other) {
-    return other.input() instanceof RedisModel.Put rival && rival.key().equals(put.key()) && !rival.equals(put)
-        && !call.precedes(other) && !other.precedes(call);
   }
 
   /** A request that only reads may remove what has expired, in each of its runs. */
