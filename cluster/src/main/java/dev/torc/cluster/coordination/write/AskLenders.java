@@ -20,7 +20,7 @@ import java.util.List;
  *
  * <p>
  * If W replicas that have all their data cannot answer, those that are catching up count too. At {@code SLOPPY} and
- * {@code ANY} the write goes on with whatever has answered, when each other replica has failed or is silent.
+ * {@code ANY} the write continues with whatever has answered, when each other replica has failed or is silent.
  */
 abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowActor {
   final Request.Write write;

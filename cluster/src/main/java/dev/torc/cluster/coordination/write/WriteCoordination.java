@@ -232,7 +232,7 @@ final class WriteCoordination extends CompositeCoordination {
   }
 
   /**
-   * No replica that has all its data has answered, and the level does without one. Returns whether the write goes on
+   * No replica that has all its data has answered, and the level does without one. Returns whether the write continues
    * without the answers.
    */
   boolean onNoLender(EventContext context) {

@@ -9,10 +9,9 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
 /**
@@ -131,7 +130,7 @@ public final class WriteQueue {
 
   private List<WriteCoordination> takeReady(OfKey queue, EventContext context) {
     var ready = new ArrayList<WriteCoordination>(1);
-    Set<Long> waitingLines = Set.of();
+    var waitingLines = new TreeSet<Long>();
     for (int left = queue.later.size(); left > 0; left--) {
       var it = queue.later.poll();
       boolean isNext = it.line == Request.Write.NO_LINE || !waitingLines.contains(it.line);
@@ -144,7 +143,6 @@ public final class WriteQueue {
         waiting--;
       } else {
         queue.later.add(it);
-        waitingLines = waitingLines.isEmpty() ? new LinkedHashSet<>() : waitingLines;
         waitingLines.add(it.line);
       }
     }
