@@ -57,6 +57,8 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private static final int RECLAIMED_BEFORE = 2;
   /** The log holds so many memtables at most. */
   private static final int LOGGED_MEMTABLES = 4;
+  /** A new log and the file of a flush each take the space of a memtable in advance. */
+  private static final int PREALLOCATED_MEMTABLES = 2;
 
   private final EngineConfig config;
   private final DataDirectory directory;
@@ -257,7 +259,8 @@ public final class Database implements AutoCloseable, FormerStates.Host {
 
   /** The latest records are also in the log. */
   private long freeBytesFor(long recordBytes) {
-    return reserveBytes() + recordBytes + Math.min(recordBytes, LOGGED_MEMTABLES * config.memtableBytes());
+    return reserveBytes() + recordBytes + Math.min(recordBytes, LOGGED_MEMTABLES * config.memtableBytes())
+        + (recordBytes == 0 ? 0 : PREALLOCATED_MEMTABLES * config.memtableBytes());
   }
 
   /** Why deletions are refused too; null if they are accepted. */

@@ -109,7 +109,8 @@ class DiskRoomTest {
     var config = Scratch.config(mountPoint.resolve("data")).withLowSpaceBytes(6 << 20);
     try (var database = Database.open(config, Scratch.host(Scratch.BOOT, 1))) {
       assertThat(database.hasRoom(1 << 20)).isTrue();
-      assertThat(database.hasRoom(64 << 20)).isFalse();
+      long freeBytes = database.space().usableBytesOrNone() - database.reserveBytes();
+      assertThat(database.hasRoom(freeBytes - 5 * config.memtableBytes())).as("beside old and new logs").isFalse();
       database.keepRoom(64 << 20);
       database.onSecond();
       assertThat(database.state()).isEqualTo(DiskState.LOW_SPACE);
