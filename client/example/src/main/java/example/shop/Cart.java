@@ -12,7 +12,7 @@ import java.util.UUID;
  * ids that it has seen. So a merge brings no removed item back, and loses no concurrent addition.
  *
  * @param added the item of each addition that was not removed
- * @param removed these ids stay until the cart is deleted
+ * @param removed these ids stay, because a write that has not seen the removal may still arrive
  */
 public record Cart(Map<UUID, String> added, Set<UUID> removed) {
   public static final Cart EMPTY = new Cart(Map.of(), Set.of());
@@ -29,6 +29,10 @@ public record Cart(Map<UUID, String> added, Set<UUID> removed) {
     var seen = new HashSet<>(added.keySet());
     seen.removeIf(id -> !added.get(id).equals(item));
     return merge(new Cart(Map.of(), seen));
+  }
+
+  public Cart emptied() {
+    return merge(new Cart(Map.of(), added.keySet()));
   }
 
   public Cart merge(Cart other) {

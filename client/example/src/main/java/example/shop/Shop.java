@@ -81,12 +81,13 @@ public final class Shop extends VerticleBase {
     return JsonObject.of("items", cart.items());
   }
 
-  /** The deletion covers only what was ordered. An item that was added meanwhile keeps its cart. */
+  /** The order removes only the items that it has seen. One that was added meanwhile stays in the cart. */
   private Future<JsonObject> order(String key) {
     var agreed = carts.at(Consistency.QUORUM);
     return agreed.get(key).compose(found -> torc.send("INCR", "orders").compose(number -> {
       var cart = found.value().orElse(Cart.EMPTY);
-      return agreed.set("order:" + number.asLong(), cart).compose(stored -> agreed.delete(key, found.context()))
+      return agreed.set("order:" + number.asLong(), cart)
+          .compose(stored -> agreed.put(key, cart.emptied(), found.context()))
           .map(JsonObject.of("order", number.asLong(), "items", cart.items()));
     }));
   }

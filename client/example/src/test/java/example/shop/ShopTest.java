@@ -35,6 +35,7 @@ class ShopTest {
     // The two nodes that are left are a quorum, and each has the writes of one side.
     CLUSTER.node(2).kill();
     assertEquals("{\"order\":1,\"items\":[\"bread\",\"milk\"]}", send("POST", west, "/orders/7"));
+    assertEquals("{\"order\":2,\"items\":[]}", send("POST", west, "/orders/7"));
   }
 
   /** A shop that reaches only this node, as if the partition separated it from the others too. */
