@@ -160,6 +160,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public void removeHidden(KeyName key) {
+    inner.removeHidden(key);
+  }
+
+  @Override
   public void removeForGood(KeyName key) {
     known.remove(key);
     inner.removeForGood(key);

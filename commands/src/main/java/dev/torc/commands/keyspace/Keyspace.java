@@ -85,6 +85,9 @@ public interface Keyspace {
   /** Removes the key with its elements. */
   void remove(KeyName key);
 
+  /** The key is absent for commands. Removes its live siblings, which a later deletion or expiry hides. */
+  default void removeHidden(KeyName key) {}
+
   /** As {@link #remove}, but a store writes a tombstone also if the key is absent. */
   void removeForGood(KeyName key);
 

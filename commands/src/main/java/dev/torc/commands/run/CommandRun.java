@@ -213,6 +213,8 @@ public final class CommandRun {
     if (exists) {
       keyspace.remove(key);
       emit("del", key);
+    } else {
+      keyspace.removeHidden(key);
     }
     return exists;
   }

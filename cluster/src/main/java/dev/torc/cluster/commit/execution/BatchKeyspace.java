@@ -288,6 +288,11 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   @Override
+  public void removeHidden(KeyName key) {
+    state(key).removeHidden();
+  }
+
+  @Override
   public void removeForGood(KeyName key) {
     state(key).replace(Content.TOMBSTONE);
   }

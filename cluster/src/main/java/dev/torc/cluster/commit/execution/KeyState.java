@@ -398,6 +398,13 @@ final class KeyState {
     endLayer(new Head(record, record.deleted(0), Summary.NONE, lastHlc, false, head.first, null, record.valueBytes()));
   }
 
+  /** As {@link Keyspace#removeHidden}. */
+  void removeHidden() {
+    if (head.record.siblings().stream().anyMatch(this::isLiveString)) {
+      replace(Content.TOMBSTONE);
+    }
+  }
+
   /** Supersedes all values, and deletes all elements. */
   void replace(Content content) {
     var dot = new Dot(Dot.BATCHES, tick());
@@ -445,14 +452,18 @@ final class KeyState {
 
   // ---- Elements.
 
-  /** The element as the interpreter sees it. */
+  /** An element of the copy, as the interpreter sees it. */
   Optional<KeyElement> view(Bytes id, StoredRecord record) {
+    return view(copy.type, id, record);
+  }
+
+  private Optional<KeyElement> view(ValueType type, Bytes id, StoredRecord record) {
     boolean hidesExpired = copy.origin == KeyCopy.Origin.MERGED;
     var deleted = isTrimmed() ? head.deleted : copy.deleted;
     return new Element(id, record).live(deleted, hidesExpired ? nowMillis : 0).map(value -> {
       var name = Element.name(id);
       var content = value.content();
-      return switch (copy.type) {
+      return switch (type) {
         case HASH -> new KeyElement(name, BigEndian.of(value.rank()), payload(id, value), content.expiresAtMillis());
         case SORTED_SET -> new KeyElement(name, content.value(), Bytes.EMPTY, Root.NEVER);
         default -> KeyElement.item(name, payload(id, value));
@@ -480,7 +491,7 @@ final class KeyState {
     var base = earlier != null ? earlier.before : Outlines.of(present, Outlines.SMALL_BYTES);
     var seen = base.seenVersion(copy.deleted).merge(superseded);
     var record = keepingValues(id, present, given);
-    var now = record != null ? view(id, record) : withValue(given);
+    var now = record != null ? view(type(), id, record) : withValue(given);
     if (record == null) {
       var dot = new Dot(actor, tick());
       record = new StoredRecord(seen.with(dot), List.of(sibling(dot, now)));

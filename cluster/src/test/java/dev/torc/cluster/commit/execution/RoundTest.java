@@ -81,6 +81,18 @@ class RoundTest {
     assertThat(job.fetched().bytes()).isGreaterThan(500_000);
   }
 
+  /** Random commands seldom meet at one field of a hash that is not stored yet. */
+  @Test
+  void aNewFieldWithAnExpiryAnswersAsTheModel() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      var run = new Run(seed, key -> true, "h");
+      var commands = new RandomCommands(run.random, "h", 1);
+      var creation = Stream.of("HSET h0 f0 1", "HPEXPIRE h0 900 FIELDS 1 f0");
+      var lines = Stream.concat(creation, Stream.generate(commands::next).limit(8)).toList();
+      run.runAll(List.of(Run.job(lines, true, false))).forEach(run::commit);
+    }
+  }
+
   @Test
   void streamsAnswerAsTheModel() {
     for (int seed = 0; seed < SEEDS; seed++) {

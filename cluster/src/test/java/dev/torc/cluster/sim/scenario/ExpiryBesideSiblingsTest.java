@@ -150,6 +150,17 @@ class ExpiryBesideSiblingsTest {
     assertThat(siblings()).containsExactly("breads*");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"DEL a", "MULTI; DEL a; EXEC"})
+  void aDeletionRemovesTheSiblingsOfAnExpiredValue(String commands) {
+    fill(Cart.KEY, "milk");
+    write(0, "bread PX 300", empty, "ALL");
+    test.pass(400);
+    assertThat(siblings()).containsExactly("milk");
+    test.call(test.connect(1), commands.split("; "));
+    assertThat(siblings()).isEmpty();
+  }
+
   @Test
   void aSwapFailsAfterAChangeOfTheExpiry() {
     fill(Cart.KEY, "milk");
