@@ -84,7 +84,7 @@ class NetworkPartitionTest {
       KvReply.call(minority, "KV.SET", "parted", "base", "LEVEL", "ALL");
       String seen = KvReply.call(majority, "KV.GET", "parted", "LEVEL", "ALL").context();
       cluster.network().isolate(0);
-      // A node that has just started may consider its own disk slow and let a peer write. So both sides must first
+      // A node that has just started may consider its own disk slow and ask a peer. So both sides must first
       // notice which nodes they cannot reach.
       assertNoticed(minority);
       assertNoticed(majority);
@@ -101,7 +101,7 @@ class NetworkPartitionTest {
   private static void assertNoticed(RespSocket side) {
     Eventually.that("the unreachable nodes are known", Duration.ofSeconds(60),
         () -> side.call("KV.SET", "noticed", "v", "LEVEL", "ALL") instanceof ErrorReply refused
-            && refused.text().startsWith("NOREPLICAS"));
+            && refused.text().startsWith("NOREPLICAS") && refused.text().contains("can be reached"));
   }
 
   private static void assertResolvable(String key) {

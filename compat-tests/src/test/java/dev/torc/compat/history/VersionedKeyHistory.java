@@ -112,14 +112,10 @@ public final class VersionedKeyHistory {
     }
   }
 
-  /**
-   * Whether the read shows another write that may have superseded this one, although the read has not seen the other
-   * write's dot. Either there was no answer that names the dot, or the coordinator stamped the write a second time
-   * after the read.
-   */
+  /** Whether the read shows a write that may have superseded this one, and whose dot no answer has named. */
   private boolean mayHaveBeenSuperseded(Write write, Read read) {
     return writes.stream().filter(other -> other.invoked() <= read.returned())
-        .filter(other -> !other.isAcknowledged() && other.given().isEmpty() || other.supersedes(write.dot()))
+        .filter(other -> !other.isAcknowledged() && (other.given().isEmpty() || other.supersedes(write.dot())))
         .anyMatch(other -> read.shows(other.value()));
   }
 

@@ -86,16 +86,13 @@ class VersionedKeyHistoryTest extends KeyStory {
     failsWith("a sibling is missing");
   }
 
-  /** The coordinator stamps a write again if an older one with a later dot hides it. */
   @Test
-  void aReadMaySeeAWriteBeforeItGetsItsFinalDot() {
+  void noReadSeesAWriteUnderAnotherDotThanItsAnswerNames() {
     var last = new Dot(1, 40);
     wrote("a", A, 0, 1);
     wrote("b", last, 2, 9, A);
     read(3, 4, sees(A, C), "b");
     endsWith(sees(A, last), Map.of(last, "b"));
-    passes();
-    read(5, 6, sees(A, C));
     failsWith("a sibling is missing");
   }
 

@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
  * none.
  *
  * @param loss the part of messages that are lost
- * @param doubled the part of messages that arrive twice. Forwarded writes never do, because a connection does not
+ * @param doubled the part of messages that arrive twice. Forwarded requests never do, because a connection does not
  *   duplicate them
  * @param tail the part of messages that take up to nine seconds
  * @param centers the number of data centres
