@@ -13,7 +13,7 @@ public sealed interface LoanStep extends StoreStep.OnKey {
 
   /**
    * Reads a record and borrows an actor for it. Answered with {@link StoreAnswer.LentActor}, or with the record alone
-   * if no actor is free or the replica is catching up.
+   * if no actor is free. A replica that is catching up lends too, because its actors are newer than its loss.
    *
    * @param loan a number that the borrower uses for no other loan
    */
@@ -45,13 +45,9 @@ public sealed interface LoanStep extends StoreStep.OnKey {
     @Override
     public StoreStep.Applied apply(StoredRecord current, StepContext at) {
       var told = Outlines.of(current, outlineAboveBytes);
-      var held = StoreAnswer.CatchingUp.unless(key.slot(), at, new StoreAnswer.Held(told));
-      if (held instanceof StoreAnswer.CatchingUp) {
-        return new StoreStep.Applied(current, held);
-      }
       var actor = at.loans().lend(key, loan, at);
-      return new StoreStep.Applied(current,
-          actor.isPresent() ? new StoreAnswer.LentActor(actor.getAsLong(), told) : held);
+      return new StoreStep.Applied(current, StoreAnswer.CatchingUp.unless(key.slot(), at,
+          actor.isPresent() ? new StoreAnswer.LentActor(actor.getAsLong(), told) : new StoreAnswer.Held(told)));
     }
 
     /** A full disk refuses the write here, where nothing is applied yet. */

@@ -212,10 +212,11 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
       return;
     }
     context.end(this);
-    if (complete == 0 && whole.onNoLender(context)) {
+    boolean isUnproven = lost != 0 && catchingUp == lost
+        && (!countsHints() || 2 * Long.bitCount(lost) > replicas.owners());
+    if (complete == 0 && whole.onNoWholeLender(catchingUp != 0 && !isUnproven, context)) {
       giveBack(context);
-    } else if (complete == 0 && lost != 0 && catchingUp == lost
-        && (!countsHints() || 2 * Long.bitCount(lost) > replicas.owners())) {
+    } else if (complete == 0 && isUnproven) {
       refuse(Refusals.NOT_PROVEN_YET, context);
     } else {
       stamp(quorum.among(complete), context);

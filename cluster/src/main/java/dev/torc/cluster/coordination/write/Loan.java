@@ -51,6 +51,11 @@ final class Loan {
     return lender != null && replication.hasAcknowledged(lender);
   }
 
+  /** Whether the lender is about to acknowledge the write. Otherwise its actor would never be lent again. */
+  boolean isAwaitedBy(WriteReplication replication, EventContext context) {
+    return lender != null && replication.awaits(lender) && !context.isSlow(lender);
+  }
+
   /** The writes follow this record too. */
   void add(StoredRecord record) {
     held = held.merge(record);

@@ -323,9 +323,12 @@ public final class ReplicateCoordination extends Coordination {
       boolean isHeld = verdict == Quorum.Verdict.REACHED && (holder == null || replication.hasAcknowledged(holder));
       context.reply(this, isHeld ? acknowledged(context) : uncertain(""));
     }
-    if (replied && replication.isSettled()) {
+    if (!replied || (loan != null && loan.isAwaitedBy(replication, context))) {
+      return;
+    }
+    if (replication.isSettled()) {
       context.end(this);
-    } else if (replied && context.isCrowded()) {
+    } else if (context.isCrowded()) {
       if (!replication.keepForSlow(context)) {
         context.announce(Event.WRITE_LET_GO);
       }

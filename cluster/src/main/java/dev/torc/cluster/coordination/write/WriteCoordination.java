@@ -16,6 +16,7 @@ import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.FarWrites;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
@@ -55,7 +56,7 @@ final class WriteCoordination extends CompositeCoordination {
   }
 
   /** Of one loan. */
-  private static final int MAX_WRITES = 64;
+  private static final int MAX_WRITES = 256;
   private static final long MAX_BYTES = 64 << 10;
 
   /** The parts. The replication of a write under a loan has the index of that write. */
@@ -234,11 +235,14 @@ final class WriteCoordination extends CompositeCoordination {
   /**
    * No replica that has all its data has answered, and the level does without one. Returns whether the write continues
    * without the answers.
+   *
+   * @param hasAnswers whether replicas that are catching up have said what the write must supersede
    */
-  boolean onNoLender(EventContext context) {
-    boolean isReplica = context.replicas(write.key(), write.terms()).contains(context.self());
-    if (ownRefusal != null || (known != null && !known.isEmpty() && !write.causality().single().isNothing())
-        || !(isReplica || (write.level().countsHints() && Fallbacks.isMember(context)))) {
+  boolean onNoWholeLender(boolean hasAnswers, EventContext context) {
+    boolean mayHold = context.replicas(write.key(), write.terms()).contains(context.self())
+        || (write.level().countsHints() && Fallbacks.isMember(context));
+    boolean followsKnown = known != null && !known.isEmpty() && !named().isNothing();
+    if (ownRefusal != null || followsKnown || !mayHold || (hasAnswers && queue.isProven(write, context))) {
       return false;
     }
     putBack(isPlain ? members.size() : 1);
@@ -256,10 +260,13 @@ final class WriteCoordination extends CompositeCoordination {
   /** Finds the write that a context names, or an expiry, also at fallbacks. */
   private void read(EventContext context) {
     count(members.size() - 2);
-    var causality = write.causality();
-    var named = write.content().isIncrement() ? causality.seen() : causality.single();
     context.open(new Request.Read(write.key(), timed(write, context).terms().at(AskLenders.readLevel(write)),
-        new ReadBound(named, ReadBound.ANY_AGE, false)), new ReplyTarget.Part(this, READ));
+        new ReadBound(named(), ReadBound.ANY_AGE, false)), new ReplyTarget.Part(this, READ));
+  }
+
+  /** What a store must hold before it can stamp the write. */
+  private Context named() {
+    return write.content().isIncrement() ? write.causality().seen() : write.causality().single();
   }
 
   private void onRead(StoredRecord found, EventContext context) {
@@ -329,8 +336,9 @@ final class WriteCoordination extends CompositeCoordination {
     onReplicated(context);
   }
 
+  /** The values of all members' elements might not fit into memory. */
   private void askForMore(boolean lacksValues, EventContext context) {
-    putBack(isPlain ? members.size() : 1);
+    putBack(isPlain || (lacksValues && elementIds().isEmpty()) ? members.size() : 1);
     needsValues |= lacksValues;
     if (lacksValues) {
       begin(Means.LENT_ACTOR, context);
@@ -437,12 +445,18 @@ final class WriteCoordination extends CompositeCoordination {
 
   // ---- For the queue.
 
-  /** Whether the write may share this operation, which has not started. Only the first one may keep the expiry. */
-  boolean admits(Waiting next) {
+  /**
+   * Whether the write may share this operation, which has not started. The first member decides which replicas are
+   * asked for an expiry, and when the time is over.
+   */
+  boolean admits(Waiting next, EventContext context) {
     var other = next.write();
-    return other.terms().equals(write.terms()) && Objects.equals(next.holder(), holder()) && (isPlain
+    boolean fits = isPlain
         ? other.isPlain()
-        : !other.keepsExpiry() && members.size() < MAX_WRITES && bytes + other.valueBytes() <= MAX_BYTES);
+        : other.keepsExpiry() == write.keepsExpiry() && members.size() < MAX_WRITES
+            && bytes + other.valueBytes() <= MAX_BYTES;
+    return fits && other.terms().equals(write.terms()) && Objects.equals(next.holder(), holder())
+        && next.sinceMillis() - members.getFirst().sinceMillis() <= timeoutMillis(context.config()) / 2;
   }
 
   void add(Waiting next) {

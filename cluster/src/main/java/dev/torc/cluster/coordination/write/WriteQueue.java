@@ -11,6 +11,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 
@@ -21,7 +22,7 @@ import java.util.function.BiPredicate;
  * <li><b>Order.</b> A connection may send several {@code SET}s of a key at once. Each waits for the answer to the one
  * before it.
  * <li><b>Sharing.</b> While a write runs, those with equal terms wait, and then share one {@link WriteCoordination}.
- * They stop waiting if the running one is late.
+ * Those that do not fit into one start at the same time. They stop waiting if the running one is late.
  * </ul>
  */
 public final class WriteQueue {
@@ -73,7 +74,7 @@ public final class WriteQueue {
     var queue = keys.computeIfAbsent(write.key(), unknown -> new OfKey());
     queue.later.add(added);
     waiting++;
-    if (mustWait(added, queue, null, context)) {
+    if (follows(added, queue.running) || isGathered(added, queue, context)) {
       watch(queue, context);
     } else {
       advance(write.key(), context);
@@ -92,17 +93,12 @@ public final class WriteQueue {
     return it.write.isPlain() || WriteCoordination.meansOf(it, this, context) == WriteCoordination.Means.LENT_ACTOR;
   }
 
-  /** @param joined the write may become a part of this one; null if there is none */
-  @SuppressWarnings("ReferenceEquality")
-  private boolean mustWait(Waiting it, OfKey queue, WriteCoordination joined, EventContext context) {
-    for (var running : queue.running) {
-      if (running != joined
-          && ((joined == null && running.gathers(it.write.terms()) && shares(it, context))
-              || running.hasLine(it.line))) {
-        return true;
-      }
-    }
-    return false;
+  private static boolean follows(Waiting it, List<WriteCoordination> operations) {
+    return operations.stream().anyMatch(operation -> operation.hasLine(it.line));
+  }
+
+  private boolean isGathered(Waiting it, OfKey queue, EventContext context) {
+    return queue.running.stream().anyMatch(running -> running.gathers(it.write.terms())) && shares(it, context);
   }
 
   /** Starts the writes that need not wait any more. One that ends at once continues the loop, and does not recurse. */
@@ -133,19 +129,18 @@ public final class WriteQueue {
     var waitingLines = new TreeSet<Long>();
     for (int left = queue.later.size(); left > 0; left--) {
       var it = queue.later.poll();
-      boolean isNext = it.line == Request.Write.NO_LINE || !waitingLines.contains(it.line);
-      if (isNext && !ready.isEmpty() && ready.getLast().admits(it) && !mustWait(it, queue, ready.getLast(), context)) {
-        ready.getLast().add(it);
-        waiting--;
-      } else if (isNext && !mustWait(it, queue, null, context)) {
-        ready.add(new WriteCoordination(it, this));
-        queue.running.add(ready.getLast());
-        waiting--;
-      } else {
+      var shared = ready.reversed().stream().filter(operation -> operation.admits(it, context)).findFirst();
+      var others = ready.stream().filter(operation -> !shared.equals(Optional.of(operation))).toList();
+      if ((it.line != Request.Write.NO_LINE && waitingLines.contains(it.line)) || follows(it, queue.running)
+          || follows(it, others) || (shared.isEmpty() && isGathered(it, queue, context))) {
         queue.later.add(it);
         waitingLines.add(it.line);
+      } else {
+        shared.ifPresentOrElse(operation -> operation.add(it), () -> ready.add(new WriteCoordination(it, this)));
+        waiting--;
       }
     }
+    queue.running.addAll(ready);
     return ready;
   }
 

@@ -18,8 +18,8 @@ import java.util.Map;
  * earlier writes of its key, and a write for earlier reads, so that a pipelined GET sees the SET before it.
  *
  * <p>
- * Writes of one key do not wait for each other's answers. They take the same path to the same replica, which applies
- * them in order. There are three exceptions:
+ * Writes of one key do not wait for each other's answers. The coordinator's queue keeps their order. There are three
+ * exceptions:
  *
  * <ul>
  * <li>large writes, because other messages may pass between their pieces

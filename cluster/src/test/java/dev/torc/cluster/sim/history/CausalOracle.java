@@ -132,7 +132,7 @@ public final class CausalOracle {
         }
       }
       case LoanStep loan -> {
-        if (answer instanceof StoreAnswer.LentActor it) {
+        if (answer.content() instanceof StoreAnswer.LentActor it) {
           lentActors.add(it.actor());
           lentActors.add(FarWrites.actor(it.actor()));
         }

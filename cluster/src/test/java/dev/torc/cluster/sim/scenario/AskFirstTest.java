@@ -90,18 +90,34 @@ class AskFirstTest {
         kind.equals("deletion") ? Content.TOMBSTONE : Content.of(Bytes.of("v")), false,
         causality(kind, first.context()), Asked.terms(level(level)));
 
+    assertThat(roundTripsOf(node, List.of(write))).isEqualTo(roundTrips);
+  }
+
+  /** The first write runs alone. All others wait for it, and then run together. */
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 40000"})
+  void aBurstOnOneKeyTakesAsLongAsTwoWrites(boolean keepsExpiry, int bytes) {
+    var first = (Outcome.Written) schedule.set(replicas[0], "k", "first").outcome();
+    schedule.pass(100);
+    var writes = IntStream.range(0, 12).mapToObj(i -> new Request.Write(Schedule.key("k"),
+        Content.of(Bytes.of(i + "v".repeat(bytes))), keepsExpiry,
+        causality(keepsExpiry ? "blind" : "latest", first.context()), Asked.terms(Level.QUORUM))).toList();
+
+    assertThat(roundTripsOf(replicas[0], writes)).isLessThanOrEqualTo(4);
+  }
+
+  private int roundTripsOf(int node, List<Request.Write> writes) {
     var round = holdMessagesOf(node);
-    var sent = schedule.send(node, write);
+    var sent = writes.stream().map(write -> schedule.send(node, write)).toList();
     int rounds = 0;
-    for (schedule.pass(40); !sent.isAnswered(); schedule.pass(40)) {
+    for (schedule.pass(40); !sent.stream().allMatch(it -> it.isAnswered()); schedule.pass(40)) {
       var last = round;
       round = holdMessagesOf(node);
       last.release();
       rounds++;
     }
-
-    assertThat(sent.outcome()).isInstanceOf(Outcome.Written.class);
-    assertThat(rounds).isEqualTo(roundTrips);
+    assertThat(sent).allMatch(it -> it.outcome() instanceof Outcome.Written);
+    return rounds;
   }
 
   private Schedule.Hold holdMessagesOf(int node) {
