@@ -39,6 +39,7 @@ import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ReadStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
@@ -410,6 +411,8 @@ public final class Coordinator {
           step.among(shared.with(step.scope().asker(), step.scope().replicas()))));
       case StoreStep step when perform.isOfTask() ->
         event.effects.add(new Effect.Store(open.expectFor(origin, id), perform.step(), true));
+      case LoanStep.Take take when !gate.mayLend(take.key().slot()) ->
+        event.effects.add(new Effect.Store(open.expectFor(origin, id), EpochStep.of(epoch, take.withoutActor())));
       case StoreStep.Merge step ->
         event.effects.add(
             new Effect.Store(open.expectMergeFor(origin, id, self, step, event.now),

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
  *
  * <p>
  * A node needs a moment to learn of such slots. Until then, answers of replicas that have lost synced writes count in
- * no read, no vote and no majority of a write. And such a replica stamps no write before it has heard of proof. So
- * empty replicas cannot acknowledge a write that the return of their real disks would remove.
+ * no read, no vote and no majority of a write. And such a replica stamps no write, and lends no actor, before it has
+ * heard of proof. So empty replicas cannot acknowledge a write that the return of their real disks would remove.
  */
 final class ProofGate {
   private IntPredicate needsProof = slot -> false;
@@ -48,10 +48,14 @@ final class ProofGate {
     });
   }
 
+  boolean mayLend(int slot) {
+    return !needsProof(slot) || state.get().proven().contains(slot);
+  }
+
   /** Keys of a prefix with N 1 need no proof. */
   boolean mayStamp(Request.Write write, EventContext context) {
     int slot = write.key().slot();
-    return !context.needsProof(slot) || state.get().proven().contains(slot) || write.terms().replicas() == 1
+    return mayLend(slot) || write.terms().replicas() == 1
         || !context.ring().preferenceList(slot, write.terms().replicas()).isOwner(context.self());
   }
 

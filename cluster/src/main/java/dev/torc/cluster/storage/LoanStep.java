@@ -27,6 +27,11 @@ public sealed interface LoanStep extends StoreStep.OnKey {
       this(key, loan, elements, Outlines.WHOLE);
     }
 
+    /** The step that reads only the record. */
+    public StoreStep.Fetch withoutActor() {
+      return new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT, false, elements, outlineAboveBytes);
+    }
+
     @Override
     public Take outlining(int aboveBytes) {
       return new Take(key, loan, elements, aboveBytes);

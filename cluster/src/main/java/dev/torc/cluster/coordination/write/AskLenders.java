@@ -76,6 +76,9 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
     return false;
   }
 
+  /** Whether the write must be refused if all that have answered have lost synced writes. */
+  abstract boolean lacksProof(EventContext context);
+
   /**
    * Passes the write on to its stamp. This operation has ended.
    *
@@ -212,7 +215,7 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
       return;
     }
     context.end(this);
-    boolean isUnproven = lost != 0 && catchingUp == lost
+    boolean isUnproven = lost != 0 && catchingUp == lost && lacksProof(context)
         && (!countsHints() || 2 * Long.bitCount(lost) > replicas.owners());
     if (complete == 0 && whole.onNoWholeLender(catchingUp != 0 && !isUnproven, context)) {
       giveBack(context);

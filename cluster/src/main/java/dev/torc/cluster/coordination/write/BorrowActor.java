@@ -6,7 +6,6 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
@@ -48,7 +47,7 @@ final class BorrowActor extends AskLenders {
   }
 
   @Override
-  StoreStep step(EventContext context) {
+  LoanStep.Take step(EventContext context) {
     return new LoanStep.Take(write.key(), id(), elements, aboveBytes);
   }
 
@@ -77,10 +76,15 @@ final class BorrowActor extends AskLenders {
     boolean asks = refused.cause() == StoreAnswer.Cause.DISK && !write.storesValue() && !full.contains(replica);
     if (asks) {
       full.add(replica);
-      context.ask(this, replica,
-          new StoreStep.Fetch(write.key(), StoreStep.Fetch.NO_LIMIT, false, elements, aboveBytes));
+      context.ask(this, replica, step(context).withoutActor());
     }
     return asks;
+  }
+
+  /** Such a replica lends an actor to a peer only when it has heard of proof. */
+  @Override
+  boolean lacksProof(EventContext context) {
+    return actors.keySet().stream().allMatch(place -> replicas.nodes().get(place).equals(context.self()));
   }
 
   @Override

@@ -45,6 +45,12 @@ final class BorrowDot extends AskLenders {
     return answer.content() instanceof StoreAnswer.Lent;
   }
 
+  /** It uses no dot of such a replica, and asks for an actor. */
+  @Override
+  boolean lacksProof(EventContext context) {
+    return false;
+  }
+
   @Override
   void stamp(int informed, EventContext context) {
     var chosen = chosen();

@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordinator.Transcript;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.SingleEffects;
@@ -13,11 +14,13 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.FarWrites;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
@@ -29,6 +32,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first step of a write. The ids 0 and 1 are those of its operations, and the replicas are asked from 2 on. */
 class AskTranscriptTest extends Transcript {
@@ -106,6 +111,31 @@ class AskTranscriptTest extends Transcript {
     assertThat(answers(3, new StoreAnswer.CatchingUp(lent(OLD), true))).singleElement().asString()
         .contains("Refused", "part of no majority");
     nothingIsOpen();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaThatHasLostItsDataLendsAnActorOnlyWithProof(boolean isProven) {
+    var state = new ProofState(SlotSet.NONE, 0, List.of(), isProven ? SlotSet.ALL : SlotSet.NONE);
+    coordinator.onProof(slot -> true, () -> state);
+    var take = new LoanStep.Take(KEY, 1, List.of());
+
+    assertThat(steps(coordinator.onPeerMessage(4, new PeerMessage.Perform(9, now.wallMillis(), 0, take), now)))
+        .containsExactly(isProven ? take : take.withoutActor());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void atOneSuchAnActorIsEnough(boolean isLent) {
+    var ring = ringWhereSelfIs(-1);
+    coordinator = coordinator(ring, 100, ring.preferenceList(KEY.slot()).nodes().getFirst());
+    ask(overwrite("v", Level.ONE));
+    assertThat(steps(answers(2, new StoreAnswer.CatchingUp(lent(OLD), true)))).singleElement()
+        .isInstanceOf(LoanStep.Take.class);
+
+    var effects = answers(4, new StoreAnswer.CatchingUp(isLent ? new StoreAnswer.LentActor(7, OLD) : held(OLD), true));
+    assertThat(merges(effects)).hasSize(isLent ? 1 : 0);
+    assertThat(effects.contains(reply(Refusals.NOT_PROVEN_YET))).isEqualTo(!isLent);
   }
 
   @Test
