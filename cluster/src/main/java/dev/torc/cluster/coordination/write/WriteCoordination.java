@@ -57,7 +57,6 @@ final class WriteCoordination extends CompositeCoordination {
 
   /** Of one loan. */
   private static final int MAX_WRITES = 256;
-  private static final long MAX_BYTES = 64 << 10;
 
   /** The parts. The replication of a write under a loan has the index of that write. */
   private static final int ALL = -1;
@@ -148,7 +147,7 @@ final class WriteCoordination extends CompositeCoordination {
       keepUpToLatestDeadline(context);
       write = members.getLast().write();
     }
-    allowFor(write.valueBytes(), write.terms(), context.config());
+    allowFor(isPlain ? write.valueBytes() : bytes, write.terms(), context.config());
     if (unstamped != null) {
       onUnstamped(unstamped, context);
     } else {
@@ -453,8 +452,7 @@ final class WriteCoordination extends CompositeCoordination {
     var other = next.write();
     boolean fits = isPlain
         ? other.isPlain()
-        : other.keepsExpiry() == write.keepsExpiry() && members.size() < MAX_WRITES
-            && bytes + other.valueBytes() <= MAX_BYTES;
+        : other.keepsExpiry() == write.keepsExpiry() && members.size() < MAX_WRITES;
     return fits && other.terms().equals(write.terms()) && Objects.equals(next.holder(), holder())
         && next.sinceMillis() - members.getFirst().sinceMillis() <= timeoutMillis(context.config()) / 2;
   }
@@ -472,12 +470,7 @@ final class WriteCoordination extends CompositeCoordination {
 
   /** Whether writes with these terms should wait for this one, and then share an operation. */
   boolean gathers(Terms terms) {
-    return (!isLate || means == Means.BATCH) && (isPlain || means == null || means == Means.LENT_ACTOR)
-        && terms.equals(write.terms());
-  }
-
-  boolean hasLine(long line) {
-    return line != Request.Write.NO_LINE && members.stream().anyMatch(it -> it.line() == line);
+    return (!isLate || means == Means.BATCH) && terms.equals(write.terms());
   }
 
   /** A write waits, so it matters when this one is late. */

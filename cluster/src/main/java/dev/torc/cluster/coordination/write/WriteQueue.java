@@ -7,35 +7,55 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
  * The plain writes of one event loop, by key. A write waits here for two reasons:
  *
  * <ul>
- * <li><b>Order.</b> A connection may send several {@code SET}s of a key at once. Each waits for the answer to the one
- * before it.
- * <li><b>Sharing.</b> While a write runs, those with equal terms wait, and then share one {@link WriteCoordination}.
- * Those that do not fit into one start at the same time. They stop waiting if the running one is late.
+ * <li><b>Order.</b> A connection may send several {@code SET}s of a key at once. They form a {@link Line}.
+ * <li><b>Sharing.</b> Plain writes, and those that ask their replicas, wait for the running ones with equal terms. They
+ * then share a few {@link WriteCoordination}s, so a hot key needs few actors. They stop waiting if those are late.
  * </ul>
  */
 public final class WriteQueue {
+  /** Of the shared operations with equal terms that start together. */
+  private static final int MAX_TOGETHER = 4;
+
   /**
    * @param holder the replica that must acknowledge the write; null if any may
-   * @param line writes of one line keep their order
+   * @param number in the order of arrival
    */
-  record Waiting(Request.Write write, NodeId holder, ReplyTarget target, long line, long sinceMillis) {}
+  record Waiting(Request.Write write, NodeId holder, ReplyTarget target, Line line, long number, long sinceMillis) {}
+
+  /** Writes that keep their order. At most one operation has any of them, and the rest waits for its end. */
+  static final class Line {
+    private final long id;
+    private final Deque<Waiting> waiting = new ArrayDeque<>(1);
+
+    private Line(long id) {
+      this.id = id;
+    }
+
+    private long firstNumber() {
+      return waiting.getFirst().number;
+    }
+  }
 
   private static final class OfKey {
-    /** Only those for which a write may have to wait. */
-    private final List<WriteCoordination> running = new ArrayList<>(1);
-    private final Deque<Waiting> later = new ArrayDeque<>(0);
+    /** Those that wait or run. */
+    private final Map<Long, Line> lines = new TreeMap<>();
+    /** The lines that no operation has. */
+    private final List<Line> later = new ArrayList<>(1);
+    private final Map<WriteCoordination, List<Line>> running = new LinkedHashMap<>();
+    /** Of the running ones. */
+    private final List<WriteCoordination> shared = new ArrayList<>(1);
     private boolean isStarting;
     private boolean hasChanged;
   }
@@ -43,6 +63,7 @@ public final class WriteQueue {
   private final BiPredicate<Request.Write, EventContext> isContended;
   private final BiPredicate<Request.Write, EventContext> isProven;
   private final Map<Key, OfKey> keys = new LinkedHashMap<>();
+  private long arrived;
   private int waiting;
 
   /**
@@ -66,15 +87,25 @@ public final class WriteQueue {
 
   /** @param holder the replica that must acknowledge the write; null if any may */
   public void add(Request.Write write, NodeId holder, ReplyTarget target, EventContext context) {
-    var added = new Waiting(write, holder, target, lineOf(write, target), context.now().steadyMillis());
-    if (added.line == Request.Write.NO_LINE && !shares(added, context)) {
+    long id = lineOf(write, target);
+    var begun = keys.get(write.key()) instanceof OfKey it ? it.lines.get(id) : null;
+    var line = begun == null ? new Line(id) : begun;
+    var added = new Waiting(write, holder, target, line, arrived++, context.now().steadyMillis());
+    if (id == Request.Write.NO_LINE && !shares(added, context)) {
       WriteCoordination.startAlone(added, this, context);
       return;
     }
-    var queue = keys.computeIfAbsent(write.key(), unknown -> new OfKey());
-    queue.later.add(added);
+    line.waiting.add(added);
     waiting++;
-    if (follows(added, queue.running) || isGathered(added, queue, context)) {
+    if (begun != null) {
+      return;
+    }
+    var queue = keys.computeIfAbsent(write.key(), unknown -> new OfKey());
+    if (id != Request.Write.NO_LINE) {
+      queue.lines.put(id, line);
+    }
+    queue.later.add(line);
+    if (gathering(added, queue.shared) > 0 && shares(added, context)) {
       watch(queue, context);
     } else {
       advance(write.key(), context);
@@ -90,15 +121,12 @@ public final class WriteQueue {
   }
 
   private boolean shares(Waiting it, EventContext context) {
-    return it.write.isPlain() || WriteCoordination.meansOf(it, this, context) == WriteCoordination.Means.LENT_ACTOR;
+    return it.write.isPlain() || WriteCoordination.meansOf(it, this, context) != WriteCoordination.Means.OWN_STORE;
   }
 
-  private static boolean follows(Waiting it, List<WriteCoordination> operations) {
-    return operations.stream().anyMatch(operation -> operation.hasLine(it.line));
-  }
-
-  private boolean isGathered(Waiting it, OfKey queue, EventContext context) {
-    return queue.running.stream().anyMatch(running -> running.gathers(it.write.terms())) && shares(it, context);
+  /** For how many of these operations a write that shares would wait. */
+  private static long gathering(Waiting it, List<WriteCoordination> operations) {
+    return operations.stream().filter(operation -> operation.gathers(it.write.terms())).count();
   }
 
   /** Starts the writes that need not wait any more. One that ends at once continues the loop, and does not recurse. */
@@ -126,36 +154,64 @@ public final class WriteQueue {
 
   private List<WriteCoordination> takeReady(OfKey queue, EventContext context) {
     var ready = new ArrayList<WriteCoordination>(1);
-    var waitingLines = new TreeSet<Long>();
-    for (int left = queue.later.size(); left > 0; left--) {
-      var it = queue.later.poll();
-      var shared = ready.reversed().stream().filter(operation -> operation.admits(it, context)).findFirst();
-      var others = ready.stream().filter(operation -> !shared.equals(Optional.of(operation))).toList();
-      if ((it.line != Request.Write.NO_LINE && waitingLines.contains(it.line)) || follows(it, queue.running)
-          || follows(it, others) || (shared.isEmpty() && isGathered(it, queue, context))) {
-        queue.later.add(it);
-        waitingLines.add(it.line);
+    var shared = new ArrayList<WriteCoordination>(1);
+    var lines = new ArrayList<>(queue.later);
+    lines.sort(Comparator.comparingLong(Line::firstNumber));
+    queue.later.clear();
+    for (var line : lines) {
+      var first = line.waiting.getFirst();
+      if (!shares(first, context)) {
+        ready.add(begin(line, queue));
+      } else if (shared.stream().filter(it -> it.admits(first, context)).findFirst()
+          .orElse(null) instanceof WriteCoordination joined) {
+        queue.running.get(joined).add(line);
+        fill(joined, line, context);
+      } else if (gathering(first, queue.shared) == 0 && gathering(first, shared) < MAX_TOGETHER) {
+        ready.add(begin(line, queue));
+        shared.add(ready.getLast());
+        fill(ready.getLast(), line, context);
       } else {
-        shared.ifPresentOrElse(operation -> operation.add(it), () -> ready.add(new WriteCoordination(it, this)));
-        waiting--;
+        queue.later.add(line);
       }
     }
-    queue.running.addAll(ready);
+    queue.shared.addAll(shared);
     return ready;
   }
 
-  private static void watch(OfKey queue, EventContext context) {
-    queue.running.forEach(running -> running.onAwaited(context));
+  private WriteCoordination begin(Line line, OfKey queue) {
+    var operation = new WriteCoordination(line.waiting.poll(), this);
+    waiting--;
+    queue.running.put(operation, new ArrayList<>(List.of(line)));
+    return operation;
   }
 
-  /** The write is not performed, and goes before all that wait. */
+  private void fill(WriteCoordination operation, Line line, EventContext context) {
+    while (line.waiting.peek() instanceof Waiting next && operation.admits(next, context) && shares(next, context)) {
+      operation.add(line.waiting.poll());
+      waiting--;
+    }
+  }
+
+  private static void watch(OfKey queue, EventContext context) {
+    queue.shared.forEach(running -> running.onAwaited(context));
+  }
+
+  /** The write is not performed. It is the next one of its line. */
   void putBack(Waiting it) {
-    keys.get(it.write.key()).later.addFirst(it);
+    it.line.waiting.addFirst(it);
     waiting++;
   }
 
   void onEnded(Key key, WriteCoordination ended, EventContext context) {
-    if (keys.get(key) instanceof OfKey queue && queue.running.remove(ended)) {
+    if (keys.get(key) instanceof OfKey queue && queue.running.remove(ended) instanceof List<Line> lines) {
+      queue.shared.remove(ended);
+      for (var line : lines) {
+        if (line.waiting.isEmpty()) {
+          queue.lines.remove(line.id);
+        } else {
+          queue.later.add(line);
+        }
+      }
       advance(key, context);
     }
   }

@@ -16,6 +16,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -104,6 +105,30 @@ class AskFirstTest {
         causality(keepsExpiry ? "blind" : "latest", first.context()), Asked.terms(Level.QUORUM))).toList();
 
     assertThat(roundTripsOf(replicas[0], writes)).isLessThanOrEqualTo(4);
+  }
+
+  /** A key that has had elements gets no lent dot, so each of these writes needs an actor. */
+  @Test
+  void aStreamOfOverwritesHoldsNoDeletionAndNeedsOneActor() {
+    schedule.call(schedule.connect(other), "HSET k f v");
+    schedule.pass(100);
+    var round = holdMessagesOf(other);
+    var stream = new ArrayList<List<String>>();
+    var deleted = List.<String>of();
+    for (int i = 0; i < 20; i++) {
+      IntStream.range(0, 18).forEach(n -> stream.add(schedule.pipe(schedule.connect(other), "KV.SET k v")));
+      deleted = i == 5 ? schedule.pipe(schedule.connect(other), "KV.DEL k") : deleted;
+      schedule.pass(20);
+      var last = round;
+      round = holdMessagesOf(other);
+      last.release();
+    }
+    assertThat(deleted).singleElement().asString().contains("deleted :1");
+
+    round.release();
+    schedule.passUntil(() -> stream.stream().noneMatch(List::isEmpty));
+    assertThat(stream).allMatch(reply -> reply.getFirst().contains("context"));
+    assertThat(((Outcome.Found) schedule.get(other, "k").outcome()).record().version().size()).isLessThanOrEqualTo(3);
   }
 
   private int roundTripsOf(int node, List<Request.Write> writes) {
