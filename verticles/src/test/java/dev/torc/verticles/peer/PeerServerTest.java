@@ -144,7 +144,7 @@ class PeerServerTest {
   @Test
   void aReplicasDutyIsPerformedAndAnsweredUnderItsId() throws Exception {
     try (var peer = RawPeer.welcomedBy(port()); var client = node.connect()) {
-      client.ask("SET duty 1");
+      client.ask("KV.SET duty 1");
       var answer = peer.send(fetch(7, "duty")).receiveSingle();
       assertThat(answer.id()).isEqualTo(7);
       assertThat(held(answer).latest().orElseThrow().content()).isEqualTo(Content.of(Bytes.of("1")));
@@ -154,7 +154,7 @@ class PeerServerTest {
   @Test
   void dutiesThatComeTogetherAreAnsweredTogether() throws Exception {
     try (var peer = RawPeer.welcomedBy(port()); var client = node.connect()) {
-      client.askAll("SET {t}a 1", "SET {t}b 2");
+      client.askAll("KV.SET {t}a 1", "KV.SET {t}b 2");
       var asked = new PeerMessage.Together(List.of(fetch(7, "{t}b"), fetch(8, "{t}none"), fetch(9, "{t}a")));
       var answers = peer.send(asked).receiveTogether().parts();
       assertThat(answers).extracting(PeerMessage.Single::id).containsExactly(7L, 8L, 9L);
@@ -178,7 +178,7 @@ class PeerServerTest {
   @Test
   void smallAnswersPassALargeOne() throws Exception {
     try (var peer = RawPeer.welcomedBy(port()); var client = node.connect()) {
-      client.askAll("SET {p}large " + LARGE, "SET {p}small 1");
+      client.askAll("KV.SET {p}large " + LARGE, "KV.SET {p}small 1");
       peer.send(fetch(1, "{p}large"), fetch(2, "{p}small"));
       assertThat(peer.receiveSingle().id()).isEqualTo(2);
       var large = peer.receiveSingle();
