@@ -182,6 +182,18 @@ class AskTranscriptTest extends Transcript {
         .containsExactly(Content.of(Bytes.of("v"), expiry));
   }
 
+  /** Each loan asks two replicas. The first write is late, and five loans would take all that wait for it. */
+  @Test
+  void theWritesOfAHotKeyBeginFourLoansTogether() {
+    coordinator = coordinator(THREE, 10_000, B, C);
+    var write = new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Asked.terms(Level.QUORUM));
+    ask(write);
+    IntStream.range(0, 5 * 256).forEach(i -> says(ask(write)));
+    afterMillis(LATE + 8);
+
+    assertThat(steps(afterMillis(LATE + 8))).hasSize(4 * 2).allMatch(LoanStep.Take.class::isInstance);
+  }
+
   /** Of seven nodes, only one replica and the two that keep no hints of the key are live. */
   @Test
   void aLoanMarksAFarWrite() {
