@@ -1,13 +1,20 @@
 package dev.torc.cluster.batch;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import java.util.Optional;
 
 /**
  * Why a replica has voted no for a key.
  *
- * @param anchor of the batch that has locked the key last, or a lesser one that was refused since
+ * @param anchor the least of those that have used the key here of late
+ * @param holder of the lease of that anchor. From format 7 on
  */
-public record Conflict(Key key, Kind kind, int anchor) {
+public record Conflict(Key key, Kind kind, int anchor, Optional<NodeId> holder) {
+
+  public Conflict(Key key, Kind kind, int anchor) {
+    this(key, kind, anchor, Optional.empty());
+  }
 
   public enum Kind {
     /** Another batch locks the key, or the replica keeps the key for another executor. */

@@ -98,10 +98,20 @@ public sealed interface Outcome {
   }
 
   /**
-   * The executor has applied nothing, because the executor of a lesser anchor uses these keys. Only the coordinator of
-   * the request gets this.
+   * The executor leaves the request to that of this anchor, which uses these keys. Only the coordinator of the request
+   * gets this.
+   *
+   * @param holder another node that has the lease of the anchor. From format 7 on
+   * @param mayBeApplied whether an undecided batch has the request. From format 7 on
    */
-  record Redirected(List<Key> keys, int anchor) implements Outcome {}
+  record Redirected(List<Key> keys, int anchor, Optional<Holder> holder, boolean mayBeApplied) implements Outcome {
+    public Redirected(List<Key> keys, int anchor) {
+      this(keys, anchor, Optional.empty(), false);
+    }
+
+    /** @param witnesses the nodes that probably reach it, because they have seen its lease */
+    public record Holder(NodeId node, List<NodeId> witnesses) {}
+  }
 
   /**
    * The executor has applied nothing, because it needs the time for so many bytes more. Only the coordinator gets this.

@@ -122,19 +122,6 @@ public sealed interface Request {
     public boolean isAgain() { return this == AGAIN || this == AFTER_LOSS; }
   }
 
-  /** Whether the node that gets a request may pass it on to another executor. Nodes send the number. */
-  enum Passing {
-    NEVER,
-    /** If the node has met another executor. */
-    ALLOWED,
-    /** Such a node has passed it on. The receiver chooses the executor. */
-    ONCE,
-    /** The receiver executes it. */
-    TWICE;
-
-    public boolean isPassedOn() { return this == ONCE || this == TWICE; }
-  }
-
   /** When an executor may answer {@link Outcome.LacksTime#FOR_LONG_WORK}. Nodes send the number. */
   enum Extension {
     /** Only if the request may take longer for any reason. */
@@ -155,38 +142,22 @@ public sealed interface Request {
    * @param mayTakeLonger whether the executor may answer {@link Outcome.LacksTime}
    * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}.
    *   From format 4 on
-   * @param passing from format 4 on
    * @param extension from format 5 on
    * @param sinceMillis the wall time of its first send, under any id. Long requests take their turns by it
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
       int anchor, Sending sending, long leftMillis, boolean mayTakeLonger, ChosenLevels levels,
-      boolean mayBeGivenBack, Passing passing, Extension extension, long sinceMillis) implements ToReplica {
+      boolean mayBeGivenBack, Steering steering, Extension extension, long sinceMillis) implements ToReplica {
     public Execute {
       if (leftMillis < 1) {
         throw new IllegalArgumentException("a request with " + leftMillis + " ms left");
       }
     }
 
-    /** The same after an executor may have applied it. One that ran nearby can now reach its anchor only from there. */
-    public Execute again() {
-      boolean mayPass = sending == Sending.NEARBY && mayTakeLonger && levels.isMajority() && !keys.isEmpty();
-      return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
-          sending.isAgain() ? sending : Sending.AGAIN, leftMillis, false, levels, mayBeGivenBack,
-          mayPass ? Passing.ALLOWED : passing, extension, sinceMillis);
-    }
-
     /** For another executor of the same node, which has so much time. */
     public Execute within(long millis) {
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),
-          mayTakeLonger, levels, mayBeGivenBack, passing, extension, sinceMillis);
-    }
-
-    /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */
-    public Execute passedOn(long millis) {
-      return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),
-          mayTakeLonger, levels, true, passing == Passing.ALLOWED ? Passing.ONCE : Passing.TWICE, extension,
-          sinceMillis);
+          mayTakeLonger, levels, mayBeGivenBack, steering, extension, sinceMillis);
     }
 
     /** Its replicas keep the reply. A request that declares no key has one that is made from its id. */

@@ -2,6 +2,7 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.batch.Batch;
 import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Bid;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
@@ -25,10 +26,11 @@ public sealed interface BatchStep extends StoreStep {
    * @param isRepeated whether earlier batches of these requests have found the keys changed
    * @param isNear whether the executor has synced its own yes, and one more is a majority of each key. A yes then also
    *   accepts {@link Proposal#NEAR}. From format 5 on
+   * @param bid empty if the batch passes all leases, and asks for none
    */
-  record Prepare(Batch batch, boolean isRepeated, boolean isNear) implements BatchStep {
+  record Prepare(Batch batch, boolean isRepeated, boolean isNear, Optional<Bid> bid) implements BatchStep {
     public Prepare(Batch batch, boolean isRepeated) {
-      this(batch, isRepeated, false);
+      this(batch, isRepeated, false, Optional.empty());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.batch.Batch;
 import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Bid;
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.KeyPart;
@@ -25,6 +26,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
@@ -53,6 +55,8 @@ public final class BatchCodec {
   private static final int PREPARE_NEAR = 13;
   /** From format 6 on, as is its answer. */
   private static final int ASK_WATERMARKS = 14;
+  /** From format 7 on. */
+  private static final int PREPARE_WITH_BID = 15;
 
   private static final int YES = 1;
   private static final int CONFLICTING = 2;
@@ -66,6 +70,8 @@ public final class BatchCodec {
   private static final int WATERMARK = 10;
   private static final int ENDED = 11;
   private static final int WATERMARKS = 12;
+  /** From format 7 on. */
+  private static final int CONFLICTING_WITH_HOLDERS = 13;
 
   private static final Verdict[] VERDICTS = Verdict.values();
 
@@ -73,6 +79,8 @@ public final class BatchCodec {
 
   static void write(BatchStep step, ByteWriter out) {
     switch (step) {
+      case BatchStep.Prepare it when it.bid().isPresent() -> write(it.batch(),
+          write(it.bid().get(), out.u8(PREPARE_WITH_BID)).bool(it.isNear()).bool(it.isRepeated()));
       case BatchStep.Prepare it ->
         write(it.batch(), out.u8(it.isNear() ? PREPARE_NEAR : PREPARE).bool(it.isRepeated()));
       case BatchStep.Check it ->
@@ -102,10 +110,8 @@ public final class BatchCodec {
   static BatchStep readStep(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case PREPARE, PREPARE_NEAR -> {
-        boolean isRepeated = in.bool();
-        yield new BatchStep.Prepare(readWithEncoded(in), isRepeated, kind == PREPARE_NEAR);
-      }
+      case PREPARE, PREPARE_NEAR -> readPrepare(Optional.empty(), kind == PREPARE_NEAR, in);
+      case PREPARE_WITH_BID -> readPrepare(Optional.of(new Bid(readNode(in), in.bool(), in.varint())), in.bool(), in);
       case CHECK -> new BatchStep.Check(in.varint(), in.all(BatchCodec::readPart), in.bool());
       case RECOVER -> new BatchStep.Recover(readHeader(in), in.i64(), in.i64());
       case ACCEPT -> new BatchStep.Accept(readHeader(in), readProposal(in), in.i64());
@@ -123,6 +129,15 @@ public final class BatchCodec {
     };
   }
 
+  private static ByteWriter write(Bid bid, ByteWriter out) {
+    return write(bid.executor(), out).bool(bid.yields()).varint(bid.leaseMillis());
+  }
+
+  private static BatchStep readPrepare(Optional<Bid> bid, boolean isNear, ByteReader in) {
+    boolean isRepeated = in.bool();
+    return new BatchStep.Prepare(readWithEncoded(in), isRepeated, isNear, bid);
+  }
+
   private static void writeClaim(BatchStep.Claim claim, ByteWriter out) {
     out.i64(claim.request()).i64(claim.deadlineMillis()).i64(claim.executor()).all(claim.keys(), Key::write)
         .varint(claim.millis());
@@ -135,8 +150,7 @@ public final class BatchCodec {
   static void write(BatchAnswer answer, ByteWriter out) {
     switch (answer) {
       case BatchAnswer.Yes it -> writeNodes(it.unsettled(), out.u8(YES));
-      case BatchAnswer.Conflicting it -> out.u8(CONFLICTING).all(it.conflicts(),
-          (conflict, to) -> to.put(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor()));
+      case BatchAnswer.Conflicting it -> writeConflicts(it.conflicts(), out);
       case BatchAnswer.Done it ->
         writePlaces(it.places(), out.u8(DONE).all(it.replies(), BatchCodec::write));
       case BatchAnswer.Fenced it -> out.u8(FENCED).i64(it.stampMillis());
@@ -159,8 +173,9 @@ public final class BatchCodec {
     int kind = in.u8();
     return switch (kind) {
       case YES -> new BatchAnswer.Yes(readNodes(in));
-      case CONFLICTING -> new BatchAnswer.Conflicting(
-          in.all(from -> new Conflict(Key.read(from), from.oneOf(Conflict.Kind.values()), readSlot(from))));
+      case CONFLICTING, CONFLICTING_WITH_HOLDERS -> new BatchAnswer.Conflicting(
+          in.all(from -> new Conflict(Key.read(from), from.oneOf(Conflict.Kind.values()), readSlot(from),
+              kind == CONFLICTING ? Optional.empty() : from.optional(BatchCodec::readNode))));
       case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply), readPlaces(in));
       case FENCED -> new BatchAnswer.Fenced(in.i64());
       case PROMISED -> new BatchAnswer.Promised(in.bool(), in.optional(BatchCodec::readProposal));
@@ -173,6 +188,16 @@ public final class BatchCodec {
       case ENDED -> new BatchAnswer.Ended(in.all(ByteReader::bytes), readOptionalLong(in));
       default -> throw new MalformedException("an answer about a batch of kind " + kind);
     };
+  }
+
+  private static void writeConflicts(List<Conflict> conflicts, ByteWriter out) {
+    boolean hasHolders = conflicts.stream().anyMatch(conflict -> conflict.holder().isPresent());
+    out.u8(hasHolders ? CONFLICTING_WITH_HOLDERS : CONFLICTING).all(conflicts, (conflict, to) -> {
+      to.put(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor());
+      if (hasHolders) {
+        to.optional(conflict.holder(), BatchCodec::write);
+      }
+    });
   }
 
   private static ByteWriter writeWatermark(BatchAnswer.Watermark watermark, ByteWriter out) {
@@ -270,12 +295,20 @@ public final class BatchCodec {
     return list;
   }
 
-  private static ByteWriter writeNodes(List<NodeId> nodes, ByteWriter out) {
-    return out.all(nodes, (node, to) -> to.i64(node.value()));
+  static ByteWriter write(NodeId node, ByteWriter out) {
+    return out.i64(node.value());
   }
 
-  private static List<NodeId> readNodes(ByteReader in) {
-    return in.all(from -> new NodeId(from.i64()));
+  static NodeId readNode(ByteReader in) {
+    return new NodeId(in.i64());
+  }
+
+  static ByteWriter writeNodes(List<NodeId> nodes, ByteWriter out) {
+    return out.all(nodes, BatchCodec::write);
+  }
+
+  static List<NodeId> readNodes(ByteReader in) {
+    return in.all(BatchCodec::readNode);
   }
 
   static ByteWriter writeIds(List<Long> ids, ByteWriter out) {

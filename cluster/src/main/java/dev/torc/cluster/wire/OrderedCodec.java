@@ -6,6 +6,7 @@ import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.message.Steering;
 import dev.torc.cluster.version.Publication;
 import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
@@ -27,6 +28,11 @@ final class OrderedCodec {
   /** From format 5 on. */
   private static final int WITH_FINGERPRINTS = 4;
 
+  /**
+   * From format 7 on. Lesser numbers allow a node of format 6 to choose another executor, which this one never does.
+   */
+  private static final int STEERED = 4;
+
   private OrderedCodec() {}
 
   static void write(Request.Execute request, ByteWriter out) {
@@ -42,8 +48,26 @@ final class OrderedCodec {
     }
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
-    writeLevels(request.levels(), out).bool(request.mayBeGivenBack()).u8(request.passing().ordinal());
+    write(request.steering(), writeLevels(request.levels(), out).bool(request.mayBeGivenBack()));
     out.u8(request.extension().ordinal()).varint(request.sinceMillis());
+  }
+
+  private static void write(Steering steering, ByteWriter out) {
+    if (steering.equals(Steering.NONE)) {
+      out.u8(0);
+    } else {
+      out.u8(STEERED).u8(steering.reason().ordinal()).optional(steering.holder(), BatchCodec::write);
+    }
+  }
+
+  private static Steering readSteering(ByteReader in) {
+    int kind = in.u8();
+    if (kind > STEERED) {
+      throw new MalformedException("a steering of kind " + kind);
+    }
+    return kind == STEERED
+        ? new Steering(in.oneOf(Steering.Reason.values()), in.optional(BatchCodec::readNode))
+        : Steering.NONE;
   }
 
   private static ByteWriter writeLevels(ChosenLevels levels, ByteWriter out) {
@@ -65,7 +89,7 @@ final class OrderedCodec {
     long deadlineMillis = in.varint();
     return new Request.Execute(id, deadlineMillis, in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
         BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevels(in),
-        in.bool(), in.oneOf(Request.Passing.values()), in.oneOf(Request.Extension.values()), in.varint());
+        in.bool(), readSteering(in), in.oneOf(Request.Extension.values()), in.varint());
   }
 
   private static ChosenLevels readLevels(ByteReader in) {
@@ -134,11 +158,27 @@ final class OrderedCodec {
         : new Spent(in.varint(), in.varint(), in.varint(), in.varint(), in.varint()));
   }
 
-  static void write(Outcome.Redirected redirected, ByteWriter out) {
-    out.all(redirected.keys(), Key::write).u16(redirected.anchor());
+  /** Whether a node of format 6 can read it. */
+  static boolean isOfAnchor(Outcome.Redirected redirected) {
+    return redirected.holder().isEmpty() && !redirected.mayBeApplied();
   }
 
-  static Outcome.Redirected readRedirected(ByteReader in) {
-    return new Outcome.Redirected(in.all(Key::read), BatchCodec.readSlot(in));
+  static void write(Outcome.Redirected redirected, ByteWriter out) {
+    out.all(redirected.keys(), Key::write).u16(redirected.anchor());
+    if (!isOfAnchor(redirected)) {
+      out.optional(redirected.holder(),
+          (holder, to) -> BatchCodec.writeNodes(holder.witnesses(), BatchCodec.write(holder.node(), to)))
+          .bool(redirected.mayBeApplied());
+    }
+  }
+
+  static Outcome.Redirected readRedirected(boolean isOfAnchor, ByteReader in) {
+    var keys = in.all(Key::read);
+    int anchor = BatchCodec.readSlot(in);
+    return isOfAnchor
+        ? new Outcome.Redirected(keys, anchor)
+        : new Outcome.Redirected(keys, anchor,
+            in.optional(from -> new Outcome.Redirected.Holder(BatchCodec.readNode(from), BatchCodec.readNodes(from))),
+            in.bool());
   }
 }

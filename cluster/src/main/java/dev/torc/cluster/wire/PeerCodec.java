@@ -62,6 +62,8 @@ public final class PeerCodec {
   private static final int EXECUTED = 7;
   private static final int REDIRECTED = 8;
   private static final int LACKS_TIME = 9;
+  /** From format 7 on. */
+  private static final int REDIRECTED_TO_HOLDER = 10;
 
   private static final int SMALL_BYTES = 128;
 
@@ -242,7 +244,8 @@ public final class PeerCodec {
         RecordCodec.writeVersion(VersionVector.EMPTY, out.u8(INCREMENT).u8(NO_NUMBER).text(it.error())).u8(0);
       case Outcome.Executed it -> OrderedCodec.write(it, out.u8(EXECUTED));
       case Outcome.LacksTime it -> out.u8(LACKS_TIME).varint(it.bytes());
-      case Outcome.Redirected it -> OrderedCodec.write(it, out.u8(REDIRECTED));
+      case Outcome.Redirected it ->
+        OrderedCodec.write(it, out.u8(OrderedCodec.isOfAnchor(it) ? REDIRECTED : REDIRECTED_TO_HOLDER));
       default -> throw new IllegalArgumentException("a forwarded request cannot have the outcome " + outcome);
     }
   }
@@ -262,7 +265,7 @@ public final class PeerCodec {
       case INCREMENT -> readIncrement(in);
       case EXECUTED -> OrderedCodec.readExecuted(in);
       case LACKS_TIME -> new Outcome.LacksTime(in.varint());
-      case REDIRECTED -> OrderedCodec.readRedirected(in);
+      case REDIRECTED, REDIRECTED_TO_HOLDER -> OrderedCodec.readRedirected(kind == REDIRECTED, in);
       default -> throw new MalformedException("an outcome of kind " + kind);
     };
   }

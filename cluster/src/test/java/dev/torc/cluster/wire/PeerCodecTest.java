@@ -3,11 +3,21 @@ package dev.torc.cluster.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Bid;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Steering;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
@@ -27,6 +37,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -82,6 +93,26 @@ class PeerCodecTest {
     assertThat(PeerCodec.decode(PeerCodec.encode(answer))).isEqualTo(answer);
     assertThat(PeerCodec.encode(ask, Format.FIFTH))
         .isEqualTo(PeerCodec.encode(new PeerMessage.Perform(1, 2, 3, new BatchStep.AskWatermark()), Format.FIFTH));
+  }
+
+  @Test
+  void bidsAndHoldersTravel() {
+    var node = new NodeId(4);
+    var key = Key.of(Bytes.of("key"));
+    var place = new Place(key.slot(), 0, new PreferenceList(List.of(node)));
+    var batch = Batch.of(new BatchHeader(1, 2, 3, 4, 5, 6, List.of(place), List.of(node)));
+    var prepare = new BatchStep.Prepare(batch, false, true, Optional.of(new Bid(node, true, 150)));
+    var refusal = new BatchAnswer.Conflicting(List.of(new Conflict(key, Conflict.Kind.BUSY, 7, Optional.of(node)),
+        new Conflict(key, Conflict.Kind.DIFFERS, 8)));
+    var redirected = new Outcome.Redirected(List.of(key), 7,
+        Optional.of(new Outcome.Redirected.Holder(node, List.of(new NodeId(5)))), true);
+    var request = new Request.Execute(1, 2, List.of(key), Work.NOTHING, false, false, 7, Request.Sending.AGAIN, 3,
+        false,
+        ChosenLevels.MAJORITY, true, new Steering(Steering.Reason.NAMED, Optional.of(node)), Request.Extension.NONE, 4);
+
+    assertThat(List.of(new PeerMessage.Perform(1, 2, 3, prepare), new PeerMessage.Performed(1, 2, refusal),
+        new PeerMessage.Forwarded(1, 2, redirected), new PeerMessage.Forward(1, 2, 3, request)))
+        .allSatisfy(message -> assertThat(PeerCodec.decode(PeerCodec.encode(message))).isEqualTo(message));
   }
 
   @Test

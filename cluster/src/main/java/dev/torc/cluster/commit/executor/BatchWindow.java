@@ -2,7 +2,6 @@ package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.ring.NodeId;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -29,10 +28,7 @@ final class BatchWindow {
   private boolean hasTicked;
 
   void onOpened(List<NodeId> replicas, EventContext context) {
-    var distances = new long[replicas.size()];
-    Arrays.setAll(distances, i -> context.estimates().distanceMicros(replicas.get(i)));
-    Arrays.sort(distances);
-    onOpened(distances[distances.length / 2], context.now().steadyMillis());
+    onOpened(Voters.majorityMicros(replicas, context), context.now().steadyMillis());
   }
 
   void onOpened(long majorityMicros, long nowMillis) {

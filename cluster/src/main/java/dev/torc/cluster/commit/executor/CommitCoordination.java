@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Bid;
 import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Proposal;
@@ -9,12 +10,15 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.link.Remoteness;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -52,6 +56,7 @@ final class CommitCoordination extends Coordination {
   private final Votes votes;
   private NearPath near;
   private boolean isRepeated;
+  private Optional<Bid> bid = Optional.empty();
   private long begunMillis;
 
   /** When the present wait ends. The timers of earlier waits are ignored. */
@@ -99,6 +104,7 @@ final class CommitCoordination extends Coordination {
         draft.replies.add(KeptReply.of(job.id().request.id(), job.reply()));
       }
     }
+    bid = bid(context);
     begunMillis = context.now().steadyMillis();
     context.wakeAfter(this, patienceMillis(context));
     near = NearPath.choose(draft, header.voters(), executor.voters, context);
@@ -113,9 +119,36 @@ final class CommitCoordination extends Coordination {
     }
   }
 
+  private Optional<Bid> bid(EventContext context) {
+    if (context.format() <= Format.SIXTH || !draft.pieces.isEmpty()) {
+      return Optional.empty();
+    }
+    boolean yields = true;
+    boolean asks = false;
+    for (var job : draft.jobs) {
+      yields &= job.id().yields(context);
+      asks |= job.id().asksForLease();
+    }
+    return Optional.of(new Bid(context.self(), yields, asks ? leaseMillis(context) : 0));
+  }
+
+  /**
+   * A lease lasts as long as a usual commit of the least remote replica may take. So a far executor gets none, and the
+   * lease of a silent holder has ended when nodes pass it over.
+   */
+  private long leaseMillis(EventContext context) {
+    long millis = Voters.majorityMicros(draft.replicas, context) / 1_000;
+    for (var replica : draft.replicas) {
+      if (context.isLive(replica)) {
+        millis = Math.min(millis, Remoteness.maxMillis(context.fitness(replica).remoteness()));
+      }
+    }
+    return BatchHeader.LEAST_PATIENCE_MILLIS + 2 * millis + context.estimates().slackMillis();
+  }
+
   private void prepare(NodeId voter, EventContext context) {
     var prepare = new BatchStep.Prepare(draft.batchOf(header, voter), isRepeated,
-        near == NearPath.MARKED && !voter.equals(context.self()));
+        near == NearPath.MARKED && !voter.equals(context.self()), bid);
     context.ask(this, voter,
         draft.pieces.isEmpty() ? prepare : new BatchStep.PrepareStaged(prepare, draft.piecesOf(voter).size()));
   }

@@ -9,7 +9,6 @@ import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.commit.level.LevelCheck;
 import dev.torc.cluster.commit.level.LevelWait;
 import dev.torc.cluster.commit.route.ExecutorWatch;
-import dev.torc.cluster.commit.route.HandOverCoordination;
 import dev.torc.cluster.commit.route.RelayCoordination;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
@@ -23,6 +22,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.message.Steering;
 import dev.torc.cluster.ring.NodeId;
 import java.util.BitSet;
 import java.util.Collections;
@@ -472,25 +472,35 @@ final class Execution extends CompositeCoordination {
     }
   }
 
-  /** After a conflict. Returns whether the request has gone to another node. */
-  boolean handsOver(EventContext context) {
-    if (isApplied || isAside || request.passing() == Request.Passing.TWICE) {
-      return false;
-    }
-    if (Routes.givesBack(request, context)) {
-      // The reply of the next node would be delayed here.
-      giveBack(context);
-      return true;
-    }
-    var passed = mayBeApplied ? request.again() : request;
-    var next = executor.routes().handOver(passed, context);
-    if (!next.equals(context.self())) {
-      end(context);
+  /**
+   * Whether it may go to another executor after a conflict. That one would begin a long read without a claim, and a
+   * killed script again. A node of format 6 takes each redirected request for one that is not applied.
+   */
+  boolean mayLeave(EventContext context) {
+    return !isApplied && !(isAside && request.onlyReads()) && killed.isEmpty()
+        && (!mayBeApplied || context.format() > Format.SIXTH);
+  }
 
-      context.open(new HandOverCoordination(passed.passedOn(leftMillis(context)), next, executor.routes(), mayBeApplied,
-          target()));
+  /** Whether it goes to the holder of its anchor, if that is another node. A long request claims its keys instead. */
+  boolean yields(EventContext context) {
+    return mayLeave(context) && !isAside && request.steering().reason() != Steering.Reason.LAST;
+  }
+
+  boolean asksForLease() {
+    return switch (request.steering().reason()) {
+      case CHOSEN -> failures > 0 && request.sending() != Request.Sending.NEARBY;
+      case CONTENDED, LAST -> true;
+      case NAMED -> false;
+    };
+  }
+
+  /** After a conflict. Returns whether the request has gone back, because this node has become sick. */
+  boolean leavesSickNode(EventContext context) {
+    boolean leaves = !isApplied && !isAside && Routes.givesBack(request, context);
+    if (leaves) {
+      giveBack(context);
     }
-    return stage == Stage.ANSWERED;
+    return leaves;
   }
 
   /** Whether another executor can take its place, and loses nothing that this one knows. */

@@ -12,8 +12,8 @@ import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.commit.level.CommitLevel;
 import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.commit.level.LevelCheck;
+import dev.torc.cluster.commit.route.DetourCoordination;
 import dev.torc.cluster.commit.route.ExecutorWatch;
-import dev.torc.cluster.commit.route.HandOverCoordination;
 import dev.torc.cluster.commit.route.RelayCoordination;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.Coordination;
@@ -189,13 +189,11 @@ public final class Executor {
   // ---- The queue.
 
   public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
-    if (belongsElsewhere(request)) {
-      return new RelayCoordination(request, target);
+    var holder = request.steering().holder().orElse(context.self());
+    if (!holder.equals(context.self())) {
+      return new DetourCoordination(request, holder, target);
     }
-    var next = Routes.givesBack(request, context) ? context.self() : routes.handOver(request, context);
-    return next.equals(context.self())
-        ? new Execution(request, this, target)
-        : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, false, target);
+    return belongsElsewhere(request) ? new RelayCoordination(request, target) : new Execution(request, this, target);
   }
 
   /** Whether the request shares the batches of another event loop of this node. */
@@ -206,13 +204,13 @@ public final class Executor {
   }
 
   /**
-   * An executor holds each id once. A second send takes the place of the first one, unless it was passed on. Such a one
-   * may be the older of the two.
+   * An executor holds each id once. A second send takes the place of the first one, unless it has taken a detour.
+   * Such a one may be the older of the two.
    */
   void onArrived(Execution execution, EventContext context) {
     var first = byId.get(execution.request.id());
-    if (first != null && execution.request.passing().isPassedOn()) {
-      execution.answer(HandOverCoordination.FAILED, context);
+    if (first != null && execution.request.steering().holder().isPresent()) {
+      execution.answer(DetourCoordination.FAILED, context);
       return;
     }
     if (first != null) {

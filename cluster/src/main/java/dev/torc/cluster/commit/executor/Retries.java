@@ -173,25 +173,8 @@ final class Retries {
       execution.onLongWait(true, context);
       return true;
     }
-    int anchor = execution.request.anchor();
-    int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
-    // A long read claims its keys from now on. Another executor would begin without a claim again.
-    // It would also begin a killed script again.
-    boolean stays = execution.mayBeApplied || (execution.isAside && execution.request.onlyReads())
-        || !execution.killed.isEmpty();
-    boolean hasMoved = execution.request.sending() != Request.Sending.NEARBY && !execution.isAside
-        && !executor.hasAnchor(anchor);
-    if (!own.isEmpty() && (least < anchor || hasMoved || leavesNearby(execution, own)) && !stays) {
-      execution.answer(
-          new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
-          context);
+    if (!own.isEmpty() && (redirects(execution, own, votes, context) || execution.leavesSickNode(context))) {
       return true;
-    }
-    if (!own.isEmpty()) {
-      executor.routes().onConflict(context.now());
-      if (execution.handsOver(context)) {
-        return true;
-      }
     }
     execution.trouble = trouble(execution, own.isEmpty() && votes.failure.isEmpty() ? votes.conflicts : own, votes);
     execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
@@ -202,6 +185,23 @@ final class Retries {
       execution.pause(random.nextLong(), context);
     }
     return execution.stage == Execution.Stage.PAUSED;
+  }
+
+  /** Whether the request goes back to its client's node, for the least anchor of its conflicts and its holder. */
+  private boolean redirects(Execution execution, List<Conflict> conflicts, Votes votes, EventContext context) {
+    int anchor = execution.request.anchor();
+    int least = Math.min(anchor, conflicts.stream().mapToInt(Conflict::anchor).min().orElseThrow());
+    var holder = conflicts.stream().filter(it -> it.anchor() == least && execution.yields(context))
+        .flatMap(it -> it.holder().stream()).filter(node -> !node.equals(context.self())).findFirst();
+    boolean hasMoved = execution.request.sending() != Request.Sending.NEARBY && !execution.isAside
+        && !executor.hasAnchor(anchor);
+    boolean leaves = execution.mayLeave(context)
+        && (holder.isPresent() || least < anchor || hasMoved || leavesNearby(execution, conflicts));
+    if (leaves) {
+      execution.answer(new Outcome.Redirected(conflicts.stream().map(Conflict::key).distinct().toList(), least,
+          holder.map(node -> votes.named(node, context.self())), execution.mayBeApplied), context);
+    }
+    return leaves;
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -93,6 +94,14 @@ final class Voters {
    */
   boolean hasLackedWrites(NodeId voter, long sinceMillis) {
     return lackedWritesMillis.getOrDefault(voter, Long.MIN_VALUE) >= sinceMillis;
+  }
+
+  /** The distance of the nearest majority of these nodes. */
+  static long majorityMicros(List<NodeId> nodes, EventContext context) {
+    var distances = new long[nodes.size()];
+    Arrays.setAll(distances, i -> context.estimates().distanceMicros(nodes.get(i)));
+    Arrays.sort(distances);
+    return distances[distances.length / 2];
   }
 
   /** The greatest distance of these nodes; 0 if a busy machine alone may explain it. */

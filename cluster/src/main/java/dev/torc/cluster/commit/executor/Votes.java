@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.executor;
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The answers of replicas to a batch or a check. */
 final class Votes {
@@ -26,6 +28,8 @@ final class Votes {
 
   /** The replicas that hold another state than the executor has read. */
   final List<NodeId> differing = new ArrayList<>(0);
+  /** The replicas that have named each holder. */
+  private final Map<NodeId, List<NodeId>> witnesses = new TreeMap<>();
   long fenceMillis;
   /** Whether one of the full disks may take a smaller batch. */
   boolean lacksRoom;
@@ -56,6 +60,8 @@ final class Votes {
     switch (answer.content()) {
       case BatchAnswer.Conflicting it -> {
         conflicts.addAll(it.conflicts());
+        it.conflicts().stream().flatMap(conflict -> conflict.holder().stream()).distinct()
+            .forEach(holder -> witnesses.computeIfAbsent(holder, first -> new ArrayList<>()).add(node));
         differing.addAll(it.conflicts().stream().anyMatch(Conflict::differs) ? List.of(node) : List.of());
       }
       case BatchAnswer.Done it -> done.put(node, it);
@@ -73,6 +79,12 @@ final class Votes {
   /** A node that has gone down before its question was sent gets none, and counts as having given this answer. */
   void onDown(StoreAnswer lost, Predicate<NodeId> isLive) {
     awaited.stream().filter(isLive.negate()).toList().forEach(node -> onAnswer(node, lost));
+  }
+
+  /** The executor is the last witness, because the holder may be the only replica that has named itself. */
+  Outcome.Redirected.Holder named(NodeId holder, NodeId executor) {
+    return new Outcome.Redirected.Holder(holder,
+        Stream.concat(witnesses.get(holder).stream(), Stream.of(executor)).distinct().toList());
   }
 
   /** The replica has merged the writes. */

@@ -1,6 +1,5 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.time.Moment;
@@ -29,15 +28,15 @@ final class KeyAnchors {
     notedMillis[place] = now.steadyMillis();
   }
 
-  /** The reason for a vote against the batch. The next such vote names the lesser of both anchors. */
-  Conflict refuse(KeyPart part, Conflict.Kind kind, Moment now) {
+  /** The anchor that a vote against the batch names: the lesser of both. The next such vote names it too. */
+  int refuse(KeyPart part, Moment now) {
     int place = place(part.key());
     boolean isKnown = keys[place] == name(part.key()) && now.steadyMillis() - notedMillis[place] < REMEMBERED_MILLIS;
     int last = isKnown ? anchors[place] : part.anchor();
     if (last > part.anchor()) {
       note(part, now);
     }
-    return new Conflict(part.key(), kind, last);
+    return Math.min(last, part.anchor());
   }
 
   /** Never 0. */

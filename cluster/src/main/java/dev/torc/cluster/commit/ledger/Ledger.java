@@ -179,6 +179,7 @@ public final class Ledger<T> {
     outcomes.retryStalled(now);
     for (var asked : steps) {
       if (asked.step() instanceof BatchStep.End end) {
+        voting.leases().onEnd(end, now);
         outcomes.begin(end, answer -> answer(asked, answer), now);
       }
     }
@@ -488,6 +489,7 @@ public final class Ledger<T> {
 
   private StoreAnswer review(BatchStep.Review review, Moment now) {
     locks.dropExpired(now);
+    voting.leases().dropExpired(now);
     var overdue = entries.locking().stream()
         .filter(it -> it.overdueAtMillis() <= now.steadyMillis() && !staged.isMerging(it.header().id()))
         .map(Entries.Locking::header).toList();

@@ -8,6 +8,7 @@ import static dev.torc.cluster.commit.ledger.LedgerAnswers.busy;
 
 import dev.torc.cluster.batch.Batch;
 import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Bid;
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.KeyPart;
@@ -49,6 +50,7 @@ final class Voting {
   private final Forgetting forgetting;
   private final DiskRoom room;
   private final KeyAnchors anchors = new KeyAnchors();
+  private final Leases leases = new Leases();
   private final Claims claims = new Claims();
 
   /** The batches that lock keys while the shards read their fingerprints. */
@@ -71,6 +73,10 @@ final class Voting {
 
   Set<Long> tested() {
     return tested;
+  }
+
+  Leases leases() {
+    return leases;
   }
 
   /** How many keys had another fingerprint than their batches. */
@@ -111,7 +117,7 @@ final class Voting {
     var batch = prepare.batch();
     long id = batch.header().id();
     var objection = objection(batch, now);
-    objection = objection.isPresent() ? objection : lockedByOthers(batch.keys(), id, now);
+    objection = objection.isPresent() ? objection : lockedByOthers(batch.keys(), id, prepare.bid(), now);
     if (objection.isPresent()) {
       reply.accept(objection.get());
       return;
@@ -142,6 +148,7 @@ final class Voting {
     for (var part : batch.keys()) {
       anchors.note(part, now);
     }
+    prepare.bid().ifPresent(bid -> leases.onVoted(batch, bid, now));
     return forgetting.yes();
   }
 
@@ -172,7 +179,7 @@ final class Voting {
       return UNSTAGED;
     }
     var objection = unfit(parts, piece.epoch(), store).or(() -> room.refusalOfPiece(parts))
-        .or(() -> lockedByOthers(parts, piece.batch(), now));
+        .or(() -> lockedByOthers(parts, piece.batch(), Optional.empty(), now));
     if (objection.filter(DiskRoom::isRefusal).isPresent()) {
       // Its room is needed at once, by the first part of the command.
       staged.abandon(piece.batch());
@@ -190,7 +197,8 @@ final class Voting {
    * enough that the fingerprints are equal at a later moment.
    */
   void check(BatchStep.Check check, Consumer<StoreAnswer> reply, Moment now) {
-    var objection = unfit(check.keys(), check.epoch(), store).or(() -> lockedByOthers(check.keys(), NO_BATCH, now));
+    var objection = unfit(check.keys(), check.epoch(), store)
+        .or(() -> lockedByOthers(check.keys(), NO_BATCH, Optional.empty(), now));
     if (objection.isPresent()) {
       reply.accept(objection.get());
       return;
@@ -292,7 +300,7 @@ final class Voting {
         && BatchHeader.executor(locking.id) != BatchHeader.executor(repeating.id());
   }
 
-  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, long batch, Moment now) {
+  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, long batch, Optional<Bid> bid, Moment now) {
     var conflicts = new ArrayList<Conflict>(0);
     int executor = BatchHeader.executor(batch);
     for (int i = 0; i < parts.size() && conflicts.size() < MOST_CONFLICTS; i++) {
@@ -301,11 +309,17 @@ final class Voting {
       var claimed = part.isWritten() ? claims.objection(executor, part.key(), now) : Optional.<Conflict.Kind>empty();
       if (wide.size() > (wide.contains(batch) ? 1 : 0) || claimed.filter(Conflict.Kind.LONG::equals).isPresent()) {
         conflicts.add(new Conflict(part.key(), Conflict.Kind.LONG, part.anchor()));
-      } else if (!locks.isFreeFor(part) || claimed.isPresent()) {
-        conflicts.add(anchors.refuse(part, Conflict.Kind.BUSY, now));
+      } else if (!locks.isFreeFor(part) || claimed.isPresent()
+          || (bid.isPresent() && leases.refuses(bid.get(), part.anchor(), now))) {
+        conflicts.add(conflict(part, Conflict.Kind.BUSY, now));
       }
     }
     return conflicts.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Conflicting(conflicts));
+  }
+
+  private Conflict conflict(KeyPart part, Conflict.Kind kind, Moment now) {
+    int anchor = anchors.refuse(part, now);
+    return new Conflict(part.key(), kind, anchor, leases.holder(anchor, now));
   }
 
   /** Fingerprints must be equal. So all that a batch has read is on a majority. */
@@ -317,7 +331,7 @@ final class Voting {
       if (answers.get(i) instanceof StoreAnswer.Seen seen) {
         if (seen.summary().fingerprint(part.key(), seen.record()) != part.fingerprint()) {
           differences++;
-          conflicts.add(anchors.refuse(part, Conflict.Kind.DIFFERS, now));
+          conflicts.add(conflict(part, Conflict.Kind.DIFFERS, now));
           if (isRepeated) {
             locks.onContended(part.key(), now);
           }

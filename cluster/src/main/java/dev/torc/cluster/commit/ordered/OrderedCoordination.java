@@ -6,8 +6,9 @@ import dev.torc.cluster.commit.execution.RecordReply;
 import dev.torc.cluster.commit.executor.Executor;
 import dev.torc.cluster.commit.executor.StagingCoordination;
 import dev.torc.cluster.commit.level.KeyLevels;
+import dev.torc.cluster.commit.route.Course;
+import dev.torc.cluster.commit.route.DetourCoordination;
 import dev.torc.cluster.commit.route.ExecutorWatch;
-import dev.torc.cluster.commit.route.HandOverCoordination;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
@@ -32,7 +33,6 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -80,14 +80,12 @@ public final class OrderedCoordination extends Coordination {
 
   /** Whether a majority is enough for the declared keys. */
   private boolean isAtMajority;
-  private int anchor;
+  private Course course;
 
   private boolean isNearby;
   /** Whether {@link Routes#onSent} has counted it. */
   private boolean isCounted;
   private boolean isProlonged;
-  /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
-  private boolean wasGivenBack;
   /** Whether it is long, or waits for a long request. */
   private boolean isLong;
   private boolean hasLongestTime;
@@ -99,7 +97,6 @@ public final class OrderedCoordination extends Coordination {
   private int losses;
   private long sinceMillis;
   private Request.Sending sending = Request.Sending.FIRST;
-  private final List<NodeId> passedOver = new ArrayList<>(0);
   /** Whether an executor of its present anchor has taken it and failed. The next one then keeps it to the end. */
   private boolean hasLostExecutor;
 
@@ -218,13 +215,14 @@ public final class OrderedCoordination extends Coordination {
     takeId(context);
     sinceMillis = context.now().wallMillis();
     var noted = routes.anchor(keys, context.now());
-    anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
+    int anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
+    course = new Course(routes, anchor, noted.isPresent());
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
     if (sending.isAgain()
         || (!keys.isEmpty() && (noted.isPresent()
             || (!onlyReads && (routes.usesAnchors(context.now()) || context.estimates().isStarved()
                 || Routes.lags(anchor, context)))))) {
-      var first = routes.choose(anchor, passedOver, context);
+      var first = course.next(context);
       isCounted = !onlyReads;
       if (isCounted) {
         routes.onSent(first, context);
@@ -255,8 +253,8 @@ public final class OrderedCoordination extends Coordination {
   private void sendNearby(EventContext context) {
     var nearest = keys.isEmpty()
         ? context.self()
-        : Routes.nearest(context.place(mainKey()).nodes(), anchor, context);
-    isNearby = nearest.equals(context.self()) || !nearest.equals(routes.choose(anchor, passedOver, context));
+        : Routes.nearest(context.place(mainKey()).nodes(), course.anchor(), context);
+    isNearby = nearest.equals(context.self()) || !nearest.equals(course.choice(context));
     sendTo(nearest, context);
   }
 
@@ -300,7 +298,7 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void send(EventContext context) {
-    sendTo(isNearby ? executor : routes.choose(anchor, passedOver, context), context);
+    sendTo(isNearby ? executor : course.next(context), context);
   }
 
   private void sendTo(NodeId next, EventContext context) {
@@ -314,11 +312,13 @@ public final class OrderedCoordination extends Coordination {
     isNearby &= !sending.isAgain();
     long left = Math.min(leftMillis(context),
         (once == null ? untilMillis : deadlineMillis) - context.now().wallMillis());
-    mayBeGivenBack = !isLong && !hasLostExecutor && isAtMajority && !executor.equals(context.self());
+    mayBeGivenBack = !isLong && (!hasLostExecutor || course.isOnDetour()) && isAtMajority
+        && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, isVoiding ? voidKeys() : keys,
-        isVoiding ? Work.NOTHING : work, onlyReads, wantsVersions, anchor, isNearby ? Request.Sending.NEARBY : sending,
-        Math.max(1, left - left / MARGIN_PARTS), !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0,
-        chosen, mayBeGivenBack, passing(context), extension(context), sinceMillis);
+        isVoiding ? Work.NOTHING : work, onlyReads, wantsVersions, course.anchor(),
+        isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
+        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0,
+        chosen, mayBeGivenBack, course.steering(context), extension(context), sinceMillis);
     sentMillis = context.now().steadyMillis();
     if (sends++ == 0) {
       firstSentMillis = sentMillis;
@@ -351,13 +351,6 @@ public final class OrderedCoordination extends Coordination {
       return Request.Extension.NONE;
     }
     return isLong ? Request.Extension.FURTHER : Request.Extension.FIRST;
-  }
-
-  /** A node that passes a request on has little patience, and cannot tell long work from silence. */
-  private Request.Passing passing(EventContext context) {
-    return isNearby || isProlonged || wasGivenBack || !isAtMajority
-        ? Request.Passing.NEVER
-        : Request.Passing.ALLOWED;
   }
 
   @Override
@@ -395,7 +388,7 @@ public final class OrderedCoordination extends Coordination {
         + context.estimates().distanceMicros(executor) / 1_000 + context.estimates().slackMillis()) {
       context.estimates().onPassedOver(executor, context.now());
     }
-    passedOver.add(executor);
+    course.passOver(executor);
     context.announce(Effect.Event.STRONG_HANDED_ON);
     isNearby = false;
     noteSending(next);
@@ -404,7 +397,6 @@ public final class OrderedCoordination extends Coordination {
 
   private void noteSending(Request.Sending next) {
     sending = next.compareTo(sending) > 0 ? next : sending;
-
   }
 
   private boolean hasTimeLeft(EventContext context) {
@@ -421,8 +413,6 @@ public final class OrderedCoordination extends Coordination {
   @Override
   public void onForwarded(Outcome outcome, EventContext context) {
     boolean mayPassOver = !executor.equals(context.self()) && hasTimeLeft(context);
-    wasGivenBack |= outcome instanceof Outcome.Uncertain
-        || (outcome instanceof Outcome.Refused && !outcome.equals(Routes.DECLINED));
     switch (outcome) {
       case Outcome.Executed it when isVoiding && it.reply().size() == 0 -> {
         isVoiding = false;
@@ -433,11 +423,11 @@ public final class OrderedCoordination extends Coordination {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
         finish(it, context);
       }
-      case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) || it.equals(HandOverCoordination.LOST) -> {
-        noteSending(it.equals(HandOverCoordination.LOST) ? afterLoss() : Request.Sending.AGAIN);
-        // A new choice could be the node that has just failed.
-        sendTo(executor, context);
-      }
+      case Outcome.Uncertain it when course.isOnDetour() && mayPassOver ->
+        leaveDetour(it.equals(DetourCoordination.LOST) ? afterLoss() : Request.Sending.AGAIN, context);
+      case Outcome.Refused it when course.isOnDetour() && mayPassOver && it.reason().isOfOneNode()
+          && it.reason() != Outcome.Reason.DISK ->
+        leaveDetour(sending, context);
       case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
         passOver(Request.Sending.AGAIN, context);
       case Outcome.LacksTime it when mayBeApplied() && once == null -> {
@@ -460,6 +450,13 @@ public final class OrderedCoordination extends Coordination {
     }
   }
 
+  /** The third node has answered, so it is not passed over. */
+  private void leaveDetour(Request.Sending next, EventContext context) {
+    course.leaveWay();
+    noteSending(next);
+    send(context);
+  }
+
   private boolean mayBeApplied() {
     return sending.isAgain() && !onlyReads;
   }
@@ -476,6 +473,8 @@ public final class OrderedCoordination extends Coordination {
     isLong = hasLongestTime || lack.equals(Outcome.LacksTime.FOR_LONG_WORK);
     if (isLong) {
       isNearby &= keys.isEmpty();
+      // The third node of a detour cannot tell long work from silence.
+      course.insist();
       long usedMillis = timeoutMillis(context.config()) - leftMillis(context);
       long millis = hasLongestTime ? own.longestMillis() : own.longRequestMillis();
       allowUpTo(usedMillis + Math.max(millis, context.config().maxTimeoutMillis()), context.config());
@@ -492,8 +491,11 @@ public final class OrderedCoordination extends Coordination {
     if (redirected.keys().isEmpty()) {
       routes.useAnchors(context.now());
     }
-    hasLostExecutor &= anchor == redirected.anchor();
-    anchor = redirected.anchor();
+    if (redirected.mayBeApplied()) {
+      noteSending(Request.Sending.AGAIN);
+    }
+    hasLostExecutor &= course.anchor() == redirected.anchor();
+    course.follow(redirected, context);
     isNearby = false;
     send(context);
   }
@@ -540,7 +542,7 @@ public final class OrderedCoordination extends Coordination {
    */
   private void inquire(EventContext context) {
     hasInquired = true;
-    passedOver.clear();
+    course.forgive();
     hasLostExecutor = false;
     isVoiding = true;
     allowUpTo(timeoutMillis(context.config()) + inquiryMillis(context.config()), context.config());

@@ -18,14 +18,14 @@ import dev.torc.cluster.time.Moment;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 import java.util.function.ToLongFunction;
 
 /**
- * Where ordered requests run. None of it matters for safety.
+ * Where ordered requests run, by the view of one event loop. None of it matters for safety.
  *
  * <p>
  * A request runs at the nearest fit replica, which is mostly its own node. If its keys have met a conflict, they have a
@@ -36,8 +36,11 @@ public final class Routes {
   public static final Outcome DECLINED = new Outcome.Refused(Outcome.Reason.BUSY,
       "the executor is unfit, and another replica is not" + Refusals.NOTHING_APPLIED);
 
-  /** Requests are passed on for this time after a conflict, and after each one that another node has then executed. */
-  private static final long RIVALRY_MILLIS = 1_000;
+  /** All writes go to their anchors for this time after the pressure was high. */
+  private static final long PRESSURE_MILLIS = 1_000;
+
+  /** After this time, a node tries its own choice again, if it prefers that to the holder which replicas have named. */
+  private static final long HOLDER_MILLIS = 1_000;
 
   /** A node lags if its round trips exceed its remoteness by so much. It then declines the requests of its peers. */
   private static final long LAG_MILLIS = ExecutorWatch.SILENT_MILLIS / 2;
@@ -56,13 +59,16 @@ public final class Routes {
 
   private record Note(int anchor, long untilMillis) {}
 
+  private record Named(Course.Way way, long atMillis) {}
+
   private final SequencedMap<Key, Note> notes = new LinkedHashMap<>();
+  /** By their anchors. None is this node's own choice. */
+  private final SequencedMap<Integer, Named> holders = new LinkedHashMap<>();
 
   private final long[] arrived = new long[Fitness.ALL_QUARTERS];
   private int pressure;
   private int sent;
   private long anchorsUntilMillis = Long.MIN_VALUE;
-  private long rivalUntilMillis = Long.MIN_VALUE;
 
   /**
    * The owners of a slot, in the order in which they execute its requests. The order depends only on the set of these
@@ -92,13 +98,16 @@ public final class Routes {
   /**
    * The first of the fittest owners of the anchor that answer. Any node can execute, so this one is the last choice.
    */
-  public NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
-    boolean lags = lags(anchor, context);
-    Predicate<NodeId> isUsable = node -> lags
-        ? isHeard(node, context)
-        : isTrusted(node, context) && (context.estimates().isStarved()
-            || !hasBecomeFar(node, anchor, ExecutorWatch.SILENT_MILLIS, context));
+  NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
+    var isUsable = usable(anchor, context);
     return first(anchor, node -> !passedOver.contains(node) && isUsable.test(node), context);
+  }
+
+  /** The nodes to which this one sends requests. */
+  static Predicate<NodeId> usable(int anchor, EventContext context) {
+    return lags(anchor, context)
+        ? node -> isHeard(node, context)
+        : node -> isTrusted(node, context) && (context.estimates().isStarved() || !hasBecomeFar(node, anchor, context));
   }
 
   /**
@@ -196,45 +205,6 @@ public final class Routes {
     return best;
   }
 
-  /**
-   * The node that gets a request which has arrived here; this one if it runs here. A node that only stands in for
-   * another executor, and whose batches meet conflicts, passes its requests on. If the first executor is silent towards
-   * this node, they go through a third one, which may reach it.
-   */
-  public NodeId handOver(Request.Execute request, EventContext context) {
-    var self = context.self();
-    if (request.passing() == Request.Passing.ALLOWED && context.now().steadyMillis() < rivalUntilMillis
-        && lags(request.anchor(), context)) {
-      return first(request.anchor(), node -> isHeard(node, context), context);
-    }
-    Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context)
-        && !hasBecomeFar(node, request.anchor(), LAG_MILLIS, context);
-    return switch (request.passing()) {
-      case NEVER -> self;
-      case ALLOWED -> context.now().steadyMillis() < rivalUntilMillis
-          && !first(request.anchor(), any -> true, context).equals(self)
-              ? first(request.anchor(), answers.and(node -> !node.equals(self)), context)
-              : self;
-      case ONCE -> first(request.anchor(), answers.or(self::equals), context);
-      case TWICE -> {
-        // If this node has passed it on, then no other one executes.
-        rivalUntilMillis = Long.MIN_VALUE;
-        yield self;
-      }
-    };
-  }
-
-  /** Another batch or write has been in the way of a batch of this node. */
-  public void onConflict(Moment now) {
-    rivalUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
-  }
-
-  void onHandedOver(boolean isAnswered, Moment now) {
-    rivalUntilMillis = isAnswered && now.steadyMillis() < rivalUntilMillis
-        ? now.steadyMillis() + RIVALRY_MILLIS
-        : Long.MIN_VALUE;
-  }
-
   /** A node that was down does not know yet what it has missed, so it is on probation like a silent one. */
   private static boolean isTrusted(NodeId node, EventContext context) {
     if (node.equals(context.self())) {
@@ -252,48 +222,34 @@ public final class Routes {
     return context.isLive(node) && context.estimates().delayMillis(node, context.now()) < ExecutorWatch.SILENT_MILLIS;
   }
 
-  /** A node that stands in for an executor gets its votes, if that one works again. */
-  private static boolean stillHangs(NodeId node, EventContext context) {
-    var estimates = context.estimates();
-    return estimates.isOnProbation(node, context.now()) && estimates.sinceOrderedAnswerMillis(node,
-        context.now()) >= ExecutorWatch.SILENT_MILLIS + estimates.roundTripMillis(node);
-  }
-
   /**
    * Any two majorities share a node. So the way to a peer is at most the way from here to a majority, plus that peer's
-   * remoteness. If it is longer by the margin, gossip has not reported the peer's new remoteness yet.
+   * remoteness. If it is much longer, gossip has not reported the peer's new remoteness yet.
    */
-  private static boolean hasBecomeFar(NodeId node, int anchor, long marginMillis, EventContext context) {
+  private static boolean hasBecomeFar(NodeId node, int anchor, EventContext context) {
     ToLongFunction<NodeId> millis = to -> to.equals(context.self())
         ? 0
         : context.estimates().latestMillis(to, context.now());
-    if (millis.applyAsLong(node) < marginMillis) {
+    if (millis.applyAsLong(node) < ExecutorWatch.SILENT_MILLIS) {
       return false;
     }
     var owners = context.ring().preferenceList(anchor).owned().nodes();
     long toMajority = owners.stream().mapToLong(millis).sorted().skip(owners.size() / 2).findFirst().orElse(0);
     return millis.applyAsLong(node) >= toMajority + Remoteness.maxMillis(context.fitness(node).remoteness())
-        + marginMillis;
+        + ExecutorWatch.SILENT_MILLIS;
   }
 
-  /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */
+  /** Whether a peer's request goes back at once. The third node of a detour only passes it on. */
   public static boolean declines(Request.Execute request, EventContext context) {
-    int anchor = request.anchor();
-    // The third node of a detour passes the request on, so its remoteness does not count.
-    boolean onlyTroubles = request.sending() == Request.Sending.NEARBY || request.passing() == Request.Passing.ONCE;
-    return isSick(anchor, context)
-        || (!onlyTroubles && hasBetterOwner(anchor, node -> reluctance(node, anchor, context), context));
+    return request.steering().holder().orElse(context.self()).equals(context.self())
+        && isSick(request.anchor(), context);
   }
 
   /** Whether this node lags, or a live owner of the anchor is fitter. */
   private static boolean isSick(int anchor, EventContext context) {
-    return lags(anchor, context) || hasBetterOwner(anchor, node -> context.fitness(node).unfitness(), context);
-  }
-
-  private static boolean hasBetterOwner(int anchor, ToIntFunction<NodeId> rank, EventContext context) {
-    int own = rank.applyAsInt(context.self());
-    return own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
-        .anyMatch(node -> context.isLive(node) && rank.applyAsInt(node) < own);
+    int own = context.fitness(context.self()).unfitness();
+    return lags(anchor, context) || (own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
+        .anyMatch(node -> context.isLive(node) && context.fitness(node).unfitness() < own));
   }
 
   /** Whether a request goes back although this node has taken it, because the node has become sick since. */
@@ -349,7 +305,7 @@ public final class Routes {
 
   /** For a time, requests that write go to their anchors, also without a note. */
   public void useAnchors(Moment now) {
-    anchorsUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
+    anchorsUntilMillis = now.steadyMillis() + PRESSURE_MILLIS;
   }
 
   public boolean usesAnchors(Moment now) {
@@ -361,6 +317,31 @@ public final class Routes {
     var taken = Arrays.stream(arrived).boxed().toList();
     Arrays.fill(arrived, 0);
     return taken;
+  }
+
+  /** A holder that this node has only passed over stays noted for longer, because its choice would be refused again. */
+  Optional<Course.Way> wayToHolder(int anchor, NodeId choice, EventContext context) {
+    long now = context.now().steadyMillis();
+    while (!holders.isEmpty() && holders.firstEntry().getValue().atMillis + NOTE_MILLIS <= now) {
+      holders.pollFirstEntry();
+    }
+    var named = holders.isEmpty() ? null : holders.get(anchor);
+    if (named == null) {
+      return Optional.empty();
+    }
+    var holder = named.way.executor();
+    return now < named.atMillis + HOLDER_MILLIS
+        || first(anchor, List.of(holder, choice)::contains, context).equals(holder)
+            ? Optional.of(named.way)
+            : Optional.empty();
+  }
+
+  void noteHolder(int anchor, Course.Way way, Moment now) {
+    holders.putLast(anchor, new Named(way, now.steadyMillis()));
+  }
+
+  void forgetHolder(int anchor) {
+    holders.remove(anchor);
   }
 
   /** The least anchor that is noted for any of the keys. */

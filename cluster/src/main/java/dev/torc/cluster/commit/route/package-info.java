@@ -3,6 +3,7 @@
  * package.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.commit.route.Routes}, {@link dev.torc.cluster.commit.route.ExecutorWatch}.
+ * Read first: {@link dev.torc.cluster.commit.route.Course}, {@link dev.torc.cluster.commit.route.Routes},
+ * {@link dev.torc.cluster.commit.route.ExecutorWatch}.
  */
 package dev.torc.cluster.commit.route;

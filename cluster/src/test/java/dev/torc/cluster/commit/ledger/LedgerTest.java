@@ -54,7 +54,7 @@ class LedgerTest {
   @Test
   void aMarkedYesAcceptsTheCommitInTheSyncOfTheVote() {
     var batch = batch(writing());
-    assertThat(ledger.ask(new BatchStep.Prepare(batch, false, true))).isEqualTo(YES);
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false, true, Optional.empty()))).isEqualTo(YES);
     assertThat(ledger.writes).isOne();
     ledger.losePower();
     assertThat(ledger.ask(recover(batch, 5))).isEqualTo(new BatchAnswer.Promised(true, Optional.of(Proposal.NEAR)));
@@ -63,7 +63,7 @@ class LedgerTest {
   @Test
   void aMarkedQuestionReplacesNoAcceptedAbort() {
     var batch = batch(writing());
-    var marked = new BatchStep.Prepare(batch, false, true);
+    var marked = new BatchStep.Prepare(batch, false, true, Optional.empty());
     var abort = new Proposal(Proposal.EXECUTOR, Verdict.ABORTED);
     ledger.ask(marked);
     ledger.ask(new BatchStep.Accept(batch.header(), abort, batch.header().keepMillis()));
@@ -75,7 +75,8 @@ class LedgerTest {
   void aMarkedVoteThatIsNotWrittenAcceptsNothing() {
     var batch = batch(writing());
     ledger.refusesRows = true;
-    assertThat(ledger.ask(new BatchStep.Prepare(batch, false, true))).isInstanceOf(StoreAnswer.Failed.class);
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false, true, Optional.empty())))
+        .isInstanceOf(StoreAnswer.Failed.class);
     ledger.refusesRows = false;
     assertThat(ledger.ask(recover(batch, 5))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
   }

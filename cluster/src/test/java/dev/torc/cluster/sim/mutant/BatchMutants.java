@@ -45,8 +45,8 @@ final class BatchMutants {
 
   private static BatchStep withKeys(BatchStep step, UnaryOperator<List<KeyPart>> keys) {
     return switch (step) {
-      case BatchStep.Prepare(var it, var isRepeated, var isNear) ->
-        new BatchStep.Prepare(new Batch(it.header(), keys.apply(it.keys()), it.replies()), isRepeated, isNear);
+      case BatchStep.Prepare(var it, var isRepeated, var isNear, var bid) ->
+        new BatchStep.Prepare(new Batch(it.header(), keys.apply(it.keys()), it.replies()), isRepeated, isNear, bid);
       case BatchStep.Check it -> new BatchStep.Check(it.epoch(), keys.apply(it.keys()), false);
       default -> step;
     };
@@ -143,8 +143,8 @@ final class BatchMutants {
   static final class KeepsNoReplies extends Mutant {
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
-      return step instanceof BatchStep.Prepare(var it, var isRepeated, var isNear)
-          ? new BatchStep.Prepare(new Batch(it.header(), it.keys(), List.of()), isRepeated, isNear)
+      return step instanceof BatchStep.Prepare(var it, var isRepeated, var isNear, var bid)
+          ? new BatchStep.Prepare(new Batch(it.header(), it.keys(), List.of()), isRepeated, isNear, bid)
           : step;
     }
   }

@@ -22,7 +22,7 @@ class AppliedOnceTest {
     return effect instanceof Effect.Send send && send.message() instanceof PeerMessage.Forward;
   }
 
-  /** A replica that lacks the list refuses the second batch. After that conflict, the node passes the request on. */
+  /** A replica that lacks the list refuses the second batch. After that conflict, the request goes to its anchor. */
   @Test
   void aPopThatWasPassedOnInVainFindsTheReplyOfItsUndecidedBatch() {
     var firstVotes = test.hold(BatchStep.Prepare.class, Schedule.ANY, replicas[1]);
@@ -40,6 +40,7 @@ class AppliedOnceTest {
     var secondVote = test.hold(BatchStep.Prepare.class, node, replicas[0]);
     overtaken.release();
     passedOn.awaitOne();
+    passedOn.drop();
     List.of(secondVote, outcomes, repairs, recovery).forEach(Schedule.Hold::release);
     test.pass(50);
     test.part(node, replicas[0]);

@@ -27,12 +27,12 @@ class BatchBesideMoveTest {
   private static final class TakesOldBatches extends Schedule {
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
-      if (step instanceof BatchStep.Prepare(var batch, var isRepeated, var isNear)) {
+      if (step instanceof BatchStep.Prepare(var batch, var isRepeated, var isNear, var bid)) {
         var it = batch.header();
         return new BatchStep.Prepare(
             new Batch(new BatchHeader(it.id(), node.ring().epoch(), it.stampMillis(), it.deadlineMillis(),
                 it.keepMillis(), it.patienceMillis(), it.places(), it.voters()), batch.keys(), batch.replies()),
-            isRepeated, isNear);
+            isRepeated, isNear, bid);
       }
       return step instanceof BatchStep.Fence it ? new BatchStep.Fence(it.slots(), 0, it.after()) : step;
     }

@@ -239,7 +239,7 @@ class NearScheduleTest {
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
       return step instanceof BatchStep.Prepare it
-          ? new BatchStep.Prepare(it.batch(), it.isRepeated(), node.index() == EXECUTOR ? own : others)
+          ? new BatchStep.Prepare(it.batch(), it.isRepeated(), node.index() == EXECUTOR ? own : others, it.bid())
           : step;
     }
   }

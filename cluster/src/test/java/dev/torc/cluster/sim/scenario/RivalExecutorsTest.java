@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimConnection;
@@ -12,7 +12,11 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +26,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RivalExecutorsTest {
   private static final int CLIENTS = 2;
 
-  private final Schedule schedule = new Schedule().begin(3, false, "a").withQuickDisks();
+  private boolean hasLeases = true;
+  private final Schedule schedule = new Schedule() {
+    @Override
+    public List<Ledger.Answered<Effect.Store>> perform(SimNode node, Ledger<Effect.Store> ledger,
+        List<Ledger.Asked<Effect.Store>> steps) {
+      return super.perform(node, ledger, hasLeases
+          ? steps
+          : steps.stream().map(it -> it.step() instanceof BatchStep.Prepare(var batch, var isRepeated, var isNear, _)
+              ? new Ledger.Asked<>(it.by(), new BatchStep.Prepare(batch, isRepeated, isNear, Optional.empty()))
+              : it).toList());
+    }
+  }.begin(3, false, "a").withQuickDisks();
   private final int[] nodes = schedule.replicas("a");
   private final List<String> replies = new ArrayList<>();
   private int open;
@@ -43,17 +58,40 @@ class RivalExecutorsTest {
     startClients();
     schedule.part(nodes[0], nodes[cutOff]);
     schedule.pass(700);
-    assertThatTheFirstExecutorRunsAllFor(2_000);
+    assertThat(executorsWithin(2_000)).containsExactly(nodes[0]);
   }
 
   @Test
-  void anExecutorThatWasPausedGetsTheRequestsBackBeforeItIsTrustedAgain() {
+  void withoutLeasesANodeThatCannotReachTheExecutorIsItsRival() {
+    hasLeases = false;
+    startClients();
+    schedule.part(nodes[0], nodes[1]);
+    schedule.pass(700);
+    int aborted = schedule.count(Effect.Event.STRONG_AGAIN);
+    schedule.pass(2_000);
+    assertThat(schedule.count(Effect.Event.STRONG_AGAIN) - aborted).isGreaterThan(10);
+  }
+
+  @Test
+  void anExecutorThatWasPausedLeavesTheKeyToItsSubstituteUntilItIsTrustedAgain() {
     startClients();
     schedule.cluster.node(nodes[0]).pause();
     schedule.pass(300);
     schedule.cluster.node(nodes[0]).resume();
     schedule.pass(250);
-    assertThatTheFirstExecutorRunsAllFor(600);
+    assertThat(executorsWithin(600)).containsExactly(nodes[1]);
+    schedule.pass(2_500);
+    assertThat(executorsWithin(2_000)).containsExactly(nodes[0]);
+  }
+
+  @Test
+  void nodesThatEachPreferThemselvesAbortFewBatches() {
+    IntStream.of(nodes).forEach(node -> schedule.prefer(node, node));
+    startClients();
+    int aborted = schedule.count(Effect.Event.STRONG_AGAIN);
+    int counted = replies.size();
+    schedule.pass(3_000);
+    assertThat(schedule.count(Effect.Event.STRONG_AGAIN) - aborted).isLessThan((replies.size() - counted) / 20);
   }
 
   @Test
@@ -99,8 +137,7 @@ class RivalExecutorsTest {
     votes.awaitOne();
     var send = (Effect.Send) forwards.getLast();
     var first = (PeerMessage.Forward) send.message();
-    schedule.cluster.node(nodes[2]).perform(new Effect.Send(send.to(), new PeerMessage.Forward(first.id(),
-        first.deadlineMillis(), first.hlc(), ((Request.Execute) first.request()).passedOn(1_000))));
+    schedule.cluster.node(nodes[2]).perform(new Effect.Send(send.to(), schedule.onDetour(first, nodes[0])));
     schedule.pass(20);
     votes.release();
     assertThat(sent.reply()).isEqualTo(":1");
@@ -108,25 +145,11 @@ class RivalExecutorsTest {
   }
 
   @Test
-  void noDetourEndsAtAnExecutorWhoseRemotenessIsOutdated() {
-    schedule.cluster.network().setDistance(nodes[0], nodes[1], 300, 0);
-    schedule.cluster.network().setDistance(nodes[0], nodes[2], 300, 0);
-    schedule.pass(10_000);
-    var far = schedule.cluster.node(nodes[0]).id();
-    var third = schedule.cluster.node(nodes[2]);
-    schedule.prefer(nodes[1], nodes[0]);
-    var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it && it.to().equals(far)
-        && it.message() instanceof PeerMessage.Forward);
-    var sent = schedule.send(nodes[1], "INCR a");
-    schedule.passUntil(() -> !forwards.isEmpty());
-    schedule.cluster.nodes().stream().flatMap(node -> node.coordinators().stream())
-        .forEach(loop -> schedule.cluster.nodes().forEach(node -> loop.onFitness(node.id(), Fitness.FIT)));
-    var first = (PeerMessage.Forward) ((Effect.Send) forwards.getFirst()).message();
-    schedule.cluster.node(nodes[1]).perform(new Effect.Send(third.id(), new PeerMessage.Forward(first.id(),
-        first.deadlineMillis(), first.hlc(), ((Request.Execute) first.request()).passedOn(1_000))));
-    schedule.pass(20);
-    assertThat(forwards).hasSize(1);
-    assertThat(sent.reply()).isEqualTo(":1");
+  void aHolderThatBecomesFarLosesItsLease() {
+    startClients();
+    Stream.of(nodes[1], nodes[2]).forEach(node -> schedule.cluster.network().setDistance(nodes[0], node, 300, 0));
+    schedule.pass(1_500);
+    assertThat(executorsWithin(2_000)).containsExactly(nodes[1]);
   }
 
   private static boolean isAnswer(PeerMessage message) {
@@ -155,12 +178,19 @@ class RivalExecutorsTest {
     });
   }
 
-  private void assertThatTheFirstExecutorRunsAllFor(long millis) {
-    var ofOthers = schedule.watch((node, effect) -> node.index() != nodes[0] && effect instanceof Effect.Send
-        && SimNode.stepOf(effect).filter(BatchStep.Prepare.class::isInstance).isPresent());
+  /** The nodes that begin batches in this time, in which the clients must get on. */
+  private Set<Integer> executorsWithin(long millis) {
+    var executors = new TreeSet<Integer>();
+    var watch = schedule.hold((node, effect) -> {
+      if (effect instanceof Effect.Send && SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare) {
+        executors.add(node.index());
+      }
+      return false;
+    });
     int counted = replies.size();
     schedule.pass(millis);
+    watch.drop();
     assertThat(replies.size() - counted).isGreaterThan((int) millis / 20);
-    assertThat(ofOthers).isEmpty();
+    return executors;
   }
 }

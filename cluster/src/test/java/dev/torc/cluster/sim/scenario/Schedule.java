@@ -10,7 +10,9 @@ import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Steering;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -27,6 +29,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -152,6 +155,16 @@ class Schedule extends Mutant {
           : Fitness.of(Fitness.Trouble.AWAITING_HINTS);
       cluster.node(sender).coordinators().forEach(loop -> loop.onFitness(node.id(), known));
     }
+  }
+
+  /** The same request for the third node of a detour. */
+  PeerMessage.Forward onDetour(PeerMessage.Forward forward, int holder) {
+    var it = (Request.Execute) forward.request();
+    var steering = new Steering(Steering.Reason.NAMED, Optional.of(cluster.node(holder).id()));
+    return new PeerMessage.Forward(forward.id(), forward.deadlineMillis(), forward.hlc(),
+        new Request.Execute(it.id(), it.deadlineMillis(), it.keys(), it.work(), it.onlyReads(), it.wantsVersions(),
+            it.anchor(), it.sending(), it.leftMillis(), it.mayTakeLonger(), it.levels(), true, steering, it.extension(),
+            it.sinceMillis()));
   }
 
   static Key key(String name) {

@@ -171,28 +171,28 @@ class StuckRequestTest {
   }
 
   @Test
-  void aRemoteThirdNodePassesADetourOn() {
+  void anUnfitThirdNodePassesADetourOn() {
     var forwards = forwardsTo(nodes[0]);
     schedule.send(nodes[1], "GET a", "INCR a").reply();
-    publish(nodes[2], REMOTE);
+    publish(nodes[2], Fitness.of(Fitness.Trouble.DISK_SLOW));
     var first = forwarded(forwards.getFirst());
     forwards.clear();
 
     schedule.cluster.node(nodes[1]).perform(new Effect.Send(schedule.cluster.node(nodes[2]).id(),
-        new PeerMessage.Forward(first.id(), first.deadlineMillis(), first.hlc(), request(first).passedOn(1_000))));
+        schedule.onDetour(first, nodes[0])));
     schedule.pass(20);
-    assertThat(forwards).extracting(it -> request(forwarded(it)).passing()).containsExactly(Request.Passing.TWICE);
+    assertThat(forwards).hasSize(1);
   }
 
   @Test
   void theExecutorAfterOneThatHasDeclinedMayGiveTheRequestBack() {
     var first = schedule.cluster.node(nodes[0]);
-    first.coordinators().forEach(loop -> loop.onFitness(first.id(), REMOTE));
+    first.coordinators().forEach(loop -> loop.onFitness(first.id(), Fitness.of(Fitness.Trouble.DISK_SLOW)));
     var forwards = forwardsTo(nodes[1]);
 
     assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":1");
     assertThat(forwards).extracting(it -> request(forwarded(it))).singleElement()
-        .matches(it -> it.mayBeGivenBack() && it.passing() == Request.Passing.ALLOWED);
+        .matches(Request.Execute::mayBeGivenBack);
   }
 
   @Test
@@ -203,20 +203,6 @@ class StuckRequestTest {
     schedule.useAnchors(nodes[1]);
 
     assertThat(schedule.send(nodes[1], "INCR a").reply()).isEqualTo(":1");
-    assertThat(forwards).isEmpty();
-  }
-
-  /** That node would decline it, a long round trip later. */
-  @Test
-  void aSubstitutePassesNoRequestBackToANodeThatLags() {
-    makeFar(nodes[0], 150);
-    publish(nodes[0], Fitness.FIT);
-    schedule.prefer(nodes[2], nodes[1]);
-    var substitute = schedule.cluster.node(nodes[1]);
-    substitute.coordinator().executor().routes().onConflict(substitute.moment());
-    var forwards = forwardsTo(nodes[0]);
-
-    assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":1");
     assertThat(forwards).isEmpty();
   }
 

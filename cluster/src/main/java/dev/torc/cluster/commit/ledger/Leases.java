@@ -1,0 +1,71 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.Bid;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.time.Moment;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * The <em>holder</em> of each contended anchor: the node whose batch for it has last committed in time. Nodes may
+ * choose different executors beside a sick node. The replica refuses the others and names the holder, so they do not
+ * abort each other. A holder that is silent, slow or deaf renews nothing.
+ *
+ * <p>
+ * This only guides requests, so it is not stored. It has at most one lease for each slot.
+ */
+final class Leases {
+  private static final long MAX_MILLIS = 5_000;
+  /** An outcome may come before its vote, or never. So the oldest bids are dropped. */
+  private static final int MAX_BIDS = 1_024;
+
+  private record Lease(NodeId holder, long untilMillis) {}
+
+  private record Voted(Bid bid, int[] anchors, long atMillis) {}
+
+  private final Map<Integer, Lease> byAnchor = new LinkedHashMap<>();
+  private final SequencedMap<Long, Voted> byBatch = new LinkedHashMap<>();
+
+  Optional<NodeId> holder(int anchor, Moment now) {
+    var lease = byAnchor.isEmpty() ? null : byAnchor.get(anchor);
+    return lease != null && lease.untilMillis > now.steadyMillis() ? Optional.of(lease.holder) : Optional.empty();
+  }
+
+  boolean refuses(Bid bid, int anchor, Moment now) {
+    return bid.yields() && holder(anchor, now).filter(holder -> !holder.equals(bid.executor())).isPresent();
+  }
+
+  void onVoted(Batch batch, Bid bid, Moment now) {
+    if (bid.leaseMillis() > 0) {
+      int[] anchors = batch.keys().stream().mapToInt(KeyPart::anchor).distinct().toArray();
+      byBatch.put(batch.header().id(), new Voted(bid, anchors, now.steadyMillis()));
+      if (byBatch.size() > MAX_BIDS) {
+        byBatch.pollFirstEntry();
+      }
+    }
+  }
+
+  void onEnd(BatchStep.End end, Moment now) {
+    var voted = byBatch.isEmpty() ? null : byBatch.remove(end.id());
+    if (voted == null || end.verdict() != Verdict.COMMITTED) {
+      return;
+    }
+    long millis = Math.min(voted.bid.leaseMillis(), MAX_MILLIS);
+    if (now.steadyMillis() - voted.atMillis <= millis) {
+      var lease = new Lease(voted.bid.executor(), now.steadyMillis() + millis);
+      for (int anchor : voted.anchors) {
+        byAnchor.put(anchor, lease);
+      }
+    }
+  }
+
+  void dropExpired(Moment now) {
+    byAnchor.values().removeIf(lease -> lease.untilMillis <= now.steadyMillis());
+  }
+}

@@ -1,0 +1,25 @@
+package dev.torc.cluster.message;
+
+import dev.torc.cluster.ring.NodeId;
+import java.util.Optional;
+
+/**
+ * Why an ordered request has come to a node. While a member has format 6, it is always {@link #NONE}.
+ *
+ * @param holder present if the client's node cannot reach the executor. The receiver passes the request on to that node
+ */
+public record Steering(Reason reason, Optional<NodeId> holder) {
+  public static final Steering NONE = new Steering(Reason.CHOSEN, Optional.empty());
+
+  /** Nodes send the number. */
+  public enum Reason {
+    /** The client's node has chosen the executor, and knows of no conflict. */
+    CHOSEN,
+    /** It has chosen the executor for keys that have met a conflict. The batch asks for the lease. */
+    CONTENDED,
+    /** Replicas have named the executor. The batch renews no lease, so a holder that no node prefers loses it. */
+    NAMED,
+    /** No way to the holder is left, or two holders have refused the request. The batch passes all leases. */
+    LAST
+  }
+}

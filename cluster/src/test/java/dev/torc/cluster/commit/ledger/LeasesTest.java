@@ -1,0 +1,101 @@
+package dev.torc.cluster.commit.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Bid;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class LeasesTest {
+  private static final Key KEY = Key.of(Bytes.of("key"));
+  private static final KeyPart PART = new KeyPart(KEY, Summary.NONE.fingerprint(KEY, StoredRecord.EMPTY), KEY.slot(),
+      StoredRecord.EMPTY);
+  private static final long LEASE_MILLIS = 150;
+  private static final NodeId HOLDER = MemoryLedger.NODES.get(1);
+  private static final Bid ASKING = new Bid(HOLDER, true, LEASE_MILLIS);
+  private static final Bid RIVAL = new Bid(MemoryLedger.NODES.get(2), true, LEASE_MILLIS);
+  private static final StoreAnswer YES = new BatchAnswer.Yes();
+
+  private final MemoryLedger ledger = new MemoryLedger();
+  private long id;
+
+  @Test
+  void aTimelyCommitMakesItsExecutorTheHolder() {
+    run(ASKING, LEASE_MILLIS, Verdict.COMMITTED);
+    assertThat(prepare(RIVAL)).isEqualTo(refusalFor(HOLDER));
+    assertThat(prepare(ASKING)).isEqualTo(YES);
+  }
+
+  @Test
+  void aLateCommitGrantsNoLease() {
+    run(ASKING, LEASE_MILLIS + 1, Verdict.COMMITTED);
+    assertThat(prepare(RIVAL)).isEqualTo(YES);
+  }
+
+  @Test
+  void anAbortGrantsNoLease() {
+    run(ASKING, 1, Verdict.ABORTED);
+    assertThat(prepare(RIVAL)).isEqualTo(YES);
+  }
+
+  @Test
+  void aLeaseEndsIfItsHolderStopsAsking() {
+    run(ASKING, 1, Verdict.COMMITTED);
+    run(new Bid(HOLDER, true, 0), LEASE_MILLIS - 1, Verdict.COMMITTED);
+    assertThat(prepare(RIVAL)).isEqualTo(refusalFor(HOLDER));
+    ledger.nowMillis++;
+    assertThat(prepare(RIVAL)).isEqualTo(YES);
+  }
+
+  @Test
+  void aBatchThatDoesNotYieldTakesTheLeaseWithItsCommit() {
+    run(ASKING, 1, Verdict.COMMITTED);
+    run(new Bid(RIVAL.executor(), false, LEASE_MILLIS), 1, Verdict.COMMITTED);
+    assertThat(prepare(ASKING)).isEqualTo(refusalFor(RIVAL.executor()));
+  }
+
+  @Test
+  void aLeaseRefusesNoCheckAndNoBatchWithoutABid() {
+    run(ASKING, 1, Verdict.COMMITTED);
+    assertThat(ledger.ask(new BatchStep.Check(1, List.of(PART), false))).isEqualTo(YES);
+    assertThat(ledger.ask(new BatchStep.Prepare(nextBatch(), false))).isEqualTo(YES);
+  }
+
+  private void run(Bid bid, long millis, Verdict verdict) {
+    assertThat(prepare(bid)).isEqualTo(YES);
+    ledger.nowMillis += millis;
+    ledger.ask(new BatchStep.End(id, verdict, Optional.empty()));
+  }
+
+  private StoreAnswer prepare(Bid bid) {
+    return ledger.ask(new BatchStep.Prepare(nextBatch(), false, false, Optional.of(bid)));
+  }
+
+  private Batch nextBatch() {
+    long deadline = ledger.nowMillis + 1_000;
+    var place = new Place(KEY.slot(), 0, new PreferenceList(MemoryLedger.NODES));
+    return new Batch(
+        new BatchHeader(++id, 1, ledger.nowMillis, deadline, deadline, 150, List.of(place), MemoryLedger.NODES),
+        List.of(PART), List.of());
+  }
+
+  private static StoreAnswer refusalFor(NodeId holder) {
+    return new BatchAnswer.Conflicting(List.of(new Conflict(KEY, Conflict.Kind.BUSY, KEY.slot(), Optional.of(holder))));
+  }
+}
