@@ -67,7 +67,7 @@ final class CheckCoordination extends Coordination {
           : part);
       boolean isRepeated = false;
       for (var job : draft.jobs) {
-        isRepeated |= job.id().differences > Executor.QUICK_FAILURES;
+        isRepeated |= job.id().setbacks.differences() > Executor.QUICK_FAILURES;
       }
       context.ask(this, node, new BatchStep.Check(epoch(), parts, isRepeated));
     }

@@ -99,7 +99,7 @@ final class CommitCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     for (var job : draft.jobs) {
-      isRepeated |= job.id().differences > 0;
+      isRepeated |= job.id().setbacks.differences() > 0;
       if (job.id().keepsReply(job)) {
         draft.replies.add(KeptReply.of(job.id().request.id(), job.reply()));
       }

@@ -74,7 +74,7 @@ final class Draft {
     for (var job : jobs) {
       anchor = Math.min(anchor, job.id().request.anchor());
       bytes += job.reply().size();
-      isShared &= job.id().sharesBatch();
+      isShared &= job.id().setbacks.sharesBatch();
     }
     var distinct = new LinkedHashSet<Place>();
     for (var key : keys) {
@@ -115,7 +115,7 @@ final class Draft {
 
   /** Whether it has run aside. Its lane then accounts for its keys and its memory. */
   boolean isAside() {
-    return jobs.getFirst().id().isAside;
+    return jobs.getFirst().id().isAside();
   }
 
   /** Present if pieces are in it. */
@@ -129,7 +129,7 @@ final class Draft {
 
   /** Whether a level, or a batch that has failed without them, needs the unfit replicas too. */
   boolean needsEveryVote() {
-    return jobs.stream().anyMatch(job -> job.id().lackedVotes) || hasLevel();
+    return jobs.stream().anyMatch(job -> job.id().setbacks.lackedVotes()) || hasLevel();
   }
 
   /** Whether a request needs more than any majority. */
@@ -153,14 +153,14 @@ final class Draft {
 
   /** The most differences that one of its requests has met. */
   int differences() {
-    return jobs.stream().mapToInt(job -> job.id().differences).max().orElse(0);
+    return jobs.stream().mapToInt(job -> job.id().setbacks.differences()).max().orElse(0);
   }
 
   /** The most failures of its requests. */
   int failures() {
     int most = 0;
     for (var job : jobs) {
-      most = Math.max(most, job.id().failures);
+      most = Math.max(most, job.id().setbacks.failures());
     }
     return most;
   }
@@ -252,12 +252,12 @@ final class Draft {
   /** Whether the replicas of its levels have merged the writes. */
   private boolean isMerged(Execution execution, Votes votes, EventContext context) {
     if (!pieces.isEmpty()) {
-      var level = execution.packedLevel;
+      var level = execution.packedLevel();
       return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::hasMerged, context.ring()));
     }
     return IntStream.range(0, parts.size())
-        .filter(i -> parts.get(i).isWritten() && execution.writeLevels.containsKey(parts.get(i).key()))
-        .allMatch(i -> LevelCheck.isReached(execution.writeLevels.get(parts.get(i).key()), placeOf.get(i),
+        .filter(i -> parts.get(i).isWritten() && execution.writeLevels().containsKey(parts.get(i).key()))
+        .allMatch(i -> LevelCheck.isReached(execution.writeLevels().get(parts.get(i).key()), placeOf.get(i),
             votes::hasMerged, context.ring()));
   }
 
@@ -270,7 +270,7 @@ final class Draft {
     var unequal = new LinkedHashMap<Key, CommitLevel>(0);
     for (int i = 0; i < parts.size(); i++) {
       var part = parts.get(i);
-      var level = execution.writeLevels.get(part.key());
+      var level = execution.writeLevels().get(part.key());
       // A written string has replaced all that the replica may lack.
       Predicate<NodeId> isEqual = node -> (!part.isWritten() || votes.hasMerged(node))
           && (votes.isYes(node) || (part.isWritten() && part.writes().collectionType().isEmpty()));

@@ -1,7 +1,9 @@
 package dev.torc.cluster.commit.executor;
 
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.Fetched;
+import dev.torc.cluster.commit.execution.PieceWriter;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.commit.level.CommitLevel;
 import dev.torc.cluster.commit.level.GatherCoordination;
@@ -26,15 +28,18 @@ import dev.torc.cluster.message.Steering;
 import dev.torc.cluster.ring.NodeId;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
+ * Its state is its {@link Stage}, {@link Fate}, {@link Pace} and {@link Setbacks}. Only its own methods change them.
  */
 final class Execution extends CompositeCoordination {
   /** A request that has lost two executors may have ended these nodes. So it gets little memory on this one. */
@@ -45,11 +50,11 @@ final class Execution extends CompositeCoordination {
 
   /** An attempt is slow if it takes more than this part of the request's time. */
   private static final int SLOW_ATTEMPT_PARTS = 8;
-  private static final int MOST_CLAIMED = 64;
   private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
       "the other replicas answer the executor late or not at all");
 
-  enum Stage {
+  /** What it waits for. */
+  private enum Stage {
     /** In the executor's queue, a round or a fetch. */
     UNDER_WAY,
     PAUSED,
@@ -57,73 +62,70 @@ final class Execution extends CompositeCoordination {
     GATHERING,
     /** In a batch that may commit it. */
     IN_BATCH,
+    /** No other stage follows. */
     ANSWERED
   }
 
+  /** What the ended batches of this executor have done with it. It only moves down this list. */
+  private enum Fate {
+    UNAPPLIED,
+    /** A recovery decides one of them. */
+    UNKNOWN,
+    /** It is committed, and waits for the replicas of its level. */
+    APPLIED
+  }
+
+  /** Where it runs. It only moves down this list. */
+  private enum Pace {
+    /** In the rounds of the executor's own thread. */
+    SHORT,
+    /** Among the {@link LongRequests}. */
+    ASIDE,
+    /** It also reads more from other nodes than it may keep. Its lane waits for each read. */
+    AWAITING_REPLICAS
+  }
+
+  /** What was fetched for its next run. After a fetch it runs without newcomers, which could lack more. */
+  private enum Fetch {
+    NONE,
+    OWN,
+    SHARED
+  }
+
+  /** What has happened to it at least once. */
+  private enum Trait {
+    CALLS_SCRIPTS,
+    /** Only its data limits the time of a command that spills its writes. */
+    SPILLS,
+    /** A read writes too, if it removes what has expired. */
+    WRITES,
+    /** Another executor would wait for the same long request. */
+    WAITS_FOR_LONG_WORK
+  }
+
   final Request.Execute request;
-  private final Executor executor;
-  Stage stage = Stage.UNDER_WAY;
-
-  /** Those that it declares, or has touched in its last run. */
-  List<Key> keys;
-  Fetched fetched = new Fetched();
-
-  /** Whether its last run lacked something. Then it runs again without newcomers, which could lack more. */
-  boolean hasFetched;
-
-  /** Whether {@link #fetched} also has what other requests have lacked. */
-  boolean sharesFetched;
-  /** How many of its batches have failed. */
-  int failures;
-
-  /** How often its keys have changed before the vote, or while they were read. */
-  int differences;
-
-  /** Whether a batch of this executor has it whose outcome is not known. */
-  boolean mayBeApplied;
-
-  /** Whether it is committed, and waits for the replicas of its level. */
-  private boolean isApplied;
-
-  /** Whether a batch with it has failed for a reason of a voter, and not of a key. */
-  boolean lackedVotes;
-
-  /** Whether its last batch has failed only for the keys of other requests. */
-  boolean lostForOthers;
-
-  /** Whether it shares no batch. A full disk may take its writes, and refuse those of the others. */
-  boolean runsAlone;
-
-  /** Whether its last batch has found replicas that differ, and their repair has not ended. */
-  boolean awaitsRepair;
-
-  /** Whether it is among the {@link LongRequests}. */
-  boolean isAside;
-  boolean callsScripts;
-  /** Whether one of its runs has spilled writes. Only its data limits the time of such a command. */
-  boolean hasSpilled;
-  /** Wall time. A round aside also writes it. */
-  private long readyMillis;
+  final Setbacks setbacks = new Setbacks();
   /** Its programs that SCRIPT KILL has ended, and that no further run begins. Only a round of it writes them. */
   final BitSet killed = new BitSet(0);
+  private final Executor executor;
+  private final Set<Trait> traits = EnumSet.noneOf(Trait.class);
+  private Stage stage = Stage.UNDER_WAY;
+  private Fate fate = Fate.UNAPPLIED;
+  private Pace pace;
+  private Fetch fetch = Fetch.NONE;
 
-  /** Whether one of its runs has written. A read does that if it removes what has expired. */
-  boolean hasWritten;
+  /** Those that it declares, or has touched in its last run. */
+  private List<Key> keys;
+  private Fetched fetched = new Fetched();
 
-  /** Whether it reads more from other nodes than it may keep. Its lane then waits for each read. */
-  boolean awaitsReplicas;
-
-  /** Whether it has waited for a long request. Another executor would do the same. */
-  private boolean hasMetLongWork;
-
-  /** The keys at which its runs were overtaken, the latest first. */
-  List<Key> contested = List.of();
+  /** Wall time. A round aside also writes it. */
+  private long readyMillis;
 
   /** The keys of its last run whose level of writes is above a majority. */
-  Map<Key, CommitLevel> writeLevels = Collections.emptyMap();
+  private Map<Key, CommitLevel> writeLevels = Collections.emptyMap();
 
   /** Includes the levels of all keys that a run aside has packed. Only a round of this request writes it. */
-  CommitLevel packedLevel = CommitLevel.MAJORITY;
+  private CommitLevel packedLevel = CommitLevel.MAJORITY;
 
   /** The keys that it has gathered at their levels of reads. */
   private Set<Key> gathered = Collections.emptySet();
@@ -132,7 +134,7 @@ final class Execution extends CompositeCoordination {
   private Outcome.Executed result;
 
   /** Why its last batch has failed. */
-  Outcome.Refused trouble;
+  private Outcome.Refused trouble;
 
   /** The executor's {@link Executor#ranMillis} when the request arrived. */
   private long ranBeforeMillis;
@@ -147,7 +149,7 @@ final class Execution extends CompositeCoordination {
   private long overtakenMillis;
 
   /** Null unless the replicas keep keys for it. */
-  KeyClaim claim;
+  private KeyClaim claim;
   private long arrivedMillis;
   /** When it has arrived, or its last round has ended. */
   private long queuedMillis;
@@ -157,22 +159,150 @@ final class Execution extends CompositeCoordination {
     this.request = request;
     this.executor = executor;
     this.keys = request.keys();
-    this.isAside = request.work() instanceof Work.Publish;
+    this.pace = request.work() instanceof Work.Publish ? Pace.ASIDE : Pace.SHORT;
   }
+
+  // ---- Its state.
+
+  boolean isAnswered() { return stage == Stage.ANSWERED; }
+
+  boolean isPaused() { return stage == Stage.PAUSED; }
+
+  boolean isUnderWay() { return stage == Stage.UNDER_WAY; }
+
+  boolean isAside() { return pace != Pace.SHORT; }
+
+  boolean awaitsReplicas() {
+    return pace == Pace.AWAITING_REPLICAS;
+  }
+
+  boolean mayBeApplied() {
+    return fate != Fate.UNAPPLIED;
+  }
+
+  private boolean isApplied() { return fate == Fate.APPLIED; }
+
+  boolean hasFetched() {
+    return fetch != Fetch.NONE;
+  }
+
+  boolean callsScripts() {
+    return traits.contains(Trait.CALLS_SCRIPTS);
+  }
+
+  private boolean hasSpilled() {
+    return traits.contains(Trait.SPILLS);
+  }
+
+  private boolean hasMetLongWork() {
+    return traits.contains(Trait.WAITS_FOR_LONG_WORK);
+  }
+
+  List<Key> keys() {
+    return keys;
+  }
+
+  Fetched fetched() {
+    return fetched;
+  }
+
+  Optional<KeyClaim> claim() {
+    return Optional.ofNullable(claim);
+  }
+
+  // ---- Events that change it.
+
+  /** It has arrived while the executor held an earlier send of the same id. */
+  void replace(Execution earlier, EventContext context) {
+    fate = earlier.mayBeApplied() || earlier.stage == Stage.IN_BATCH ? Fate.UNKNOWN : fate;
+    earlier.answer(new Outcome.Uncertain("the request was sent again, it may be applied"), context);
+  }
+
+  /** It returns to the executor's queue. */
+  void onQueued() {
+    moveTo(Stage.UNDER_WAY);
+  }
+
+  /** @param isWhole whether the run has reached its end, and so has touched all its keys */
+  void onRun(Round.Done<Execution> run, boolean isWhole) {
+    if (run.hasWritten()) {
+      traits.add(Trait.WRITES);
+    }
+    if (run.callsScripts()) {
+      traits.add(Trait.CALLS_SCRIPTS);
+    }
+    keys = isWhole ? run.keys() : Stream.concat(keys.stream(), run.keys().stream()).distinct().toList();
+  }
+
+  void onSpilled() {
+    traits.add(Trait.SPILLS);
+  }
+
+  /** What was fetched belongs to the executor's own thread. */
+  void moveAside(EventContext context) {
+    pace = Pace.ASIDE;
+    forgetFetched(context);
+  }
+
+  /** @param isShared whether it also has what other requests have lacked */
+  void onFetched(Fetched all, boolean isShared) {
+    fetched = all;
+    fetch = isShared || fetch == Fetch.SHARED ? Fetch.SHARED : Fetch.OWN;
+  }
+
+  /** The fetch that it has led is over the limit of one request. If others have shared it, each tries alone first. */
+  void onFetchTooLarge(Outcome.Refused refusal, EventContext context) {
+    if (awaitsReplicas()) {
+      refuse(refusal, context);
+    } else if (fetch != Fetch.SHARED || setbacks.runsAlone()) {
+      pace = Pace.AWAITING_REPLICAS;
+    }
+  }
+
+  /** Its run goes to the replicas, in a batch or a check. */
+  void onDrafted(Round.Done<Execution> run, EventContext context) {
+    forgetFetched(context);
+    if (keepsReply(run)) {
+      moveTo(Stage.IN_BATCH);
+    }
+  }
+
+  /** A recovery decides its batch. */
+  void onUndecided() {
+    fate = stage == Stage.IN_BATCH && fate == Fate.UNAPPLIED ? Fate.UNKNOWN : fate;
+  }
+
+  /** As {@link Setbacks#onBatchFailed}. */
+  void onBatchFailed(Votes votes, boolean isForOthers) {
+    moveTo(Stage.UNDER_WAY);
+    setbacks.onBatchFailed(votes, isForOthers);
+  }
+
+  /** This refusal is its answer if no further attempt succeeds. */
+  void onTrouble(Outcome.Refused refusal) {
+    trouble = refusal;
+  }
+
+  /** As {@link Setbacks#onRepairing}. */
+  void awaitRepair(boolean isLong) {
+    moveTo(Stage.PAUSED);
+    setbacks.onRepairing(isLong);
+  }
+
+  private void moveTo(Stage next) {
+    stage = isAnswered() ? stage : next;
+  }
+
+  // ---- What it may do.
 
   /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
   boolean needsBatch() {
-    return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
-  }
-
-  /** Whether it shares its next batch with requests for other keys. They can cost it two attempts at most. */
-  boolean sharesBatch() {
-    return failures == 0 || (failures == 1 && lostForOthers);
+    return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied());
   }
 
   /** Whether it may spoil the run of a long request. */
   boolean mayWrite() {
-    return !request.onlyReads() || hasWritten;
+    return !request.onlyReads() || traits.contains(Trait.WRITES);
   }
 
   /** Whether the batch of this run keeps its reply. */
@@ -182,7 +312,7 @@ final class Execution extends CompositeCoordination {
 
   /** Whether its client's node may send it again with a later deadline. */
   boolean mayTakeLonger() {
-    return request.mayTakeLonger() && !mayBeApplied;
+    return request.mayTakeLonger() && !mayBeApplied();
   }
 
   /** Whether it has come back with more time, but not with that of long work. */
@@ -192,7 +322,7 @@ final class Execution extends CompositeCoordination {
 
   /** Whether it has only its first time, and can get that of long work. */
   boolean isOnTrial() {
-    return mayTakeLonger() || (request.extension() == Request.Extension.FIRST && !mayBeApplied);
+    return mayTakeLonger() || (request.extension() == Request.Extension.FIRST && !mayBeApplied());
   }
 
   /** How long its next run aside may take. A trial leaves time for the commit, and its work may be lost. */
@@ -205,7 +335,7 @@ final class Execution extends CompositeCoordination {
         ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
         : Long.MAX_VALUE;
     return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched,
-        failures == 0 && !isAside && executor.absence.isWorthIt(), readyMillis);
+        setbacks.failures() == 0 && !isAside() && executor.absence.isWorthIt(), readyMillis);
   }
 
   @Override
@@ -226,9 +356,9 @@ final class Execution extends CompositeCoordination {
 
   /** A round has run it between these times. The wait before a further attempt counts as a part of the one before. */
   void onRan(long fromMillis, long toMillis) {
-    if (failures > spent().retries()) {
+    if (setbacks.failures() > spent().retries()) {
       onRetry(fromMillis - arrivedMillis);
-    } else if (!hasFetched) {
+    } else if (!hasFetched()) {
       spend(Spent.inQueue(fromMillis - queuedMillis));
     }
     spend(Spent.executing(toMillis - fromMillis));
@@ -250,19 +380,21 @@ final class Execution extends CompositeCoordination {
     long tookMillis = context.now().steadyMillis() - triedSinceMillis;
     triedSinceMillis += tookMillis;
     overtakenMillis = lost.isEmpty() ? overtakenMillis : triedSinceMillis;
-    contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
-    if (!isAside && !lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
+    setbacks.onOvertaken(lost);
+    if (!isAside() && !lost.isEmpty()
+        && (setbacks.failures() > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
         && Routes.mayClaim(request.anchor(), context)) {
       // If this executor dies, the requests of others must outlast its claim.
       long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
-      claim(KeyClaim.ofShort(request, executor.name(), keysToClaim(MOST_CLAIMED),
+      claim(KeyClaim.ofShort(request, executor.name(), keysToClaim(Setbacks.MAX_CONTESTED),
           Math.min(mostMillis, 2 * (tookMillis + LONGEST_PAUSE_MILLIS))), context);
     }
   }
 
   /** The next attempt may be overtaken at any of its keys. Those where that has happened come first. */
   List<Key> keysToClaim(int maxKeys) {
-    return Stream.of(contested, request.keys(), keys).flatMap(List::stream).distinct().limit(maxKeys).toList();
+    return Stream.of(setbacks.contested(), request.keys(), keys).flatMap(List::stream).distinct().limit(maxKeys)
+        .toList();
   }
 
   /** At the replicas, it replaces the earlier claim of this request. */
@@ -289,10 +421,10 @@ final class Execution extends CompositeCoordination {
    */
   void onLongWait(boolean isLong, EventContext context) {
     readyMillis = context.now().wallMillis();
-    hasMetLongWork = true;
+    traits.add(Trait.WAITS_FOR_LONG_WORK);
     boolean needsTime = isOnTrial()
         ? isLong || ageMillis(context) > SHORT_WAIT_MILLIS
-        : request.extension() == Request.Extension.FURTHER && !mayBeApplied
+        : request.extension() == Request.Extension.FURTHER && !mayBeApplied()
             && ageMillis(context) > request.leftMillis() / 3;
     if (needsTime && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_LONG_WORK, context);
@@ -300,6 +432,26 @@ final class Execution extends CompositeCoordination {
   }
 
   // ---- Levels above a majority.
+
+  Map<Key, CommitLevel> writeLevels() {
+    return writeLevels;
+  }
+
+  CommitLevel packedLevel() {
+    return packedLevel;
+  }
+
+  /** Packs the writes of its next run aside, and collects the levels of their keys. */
+  PieceWriter pieceWriter(EventContext context) {
+    var levels = KeyLevels.of(request, context);
+    var declared = new LinkedHashSet<>(keys);
+    packedLevel = CommitLevel.MAJORITY;
+    return new PieceWriter((key, isWritten) -> {
+      packedLevel = packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
+          .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
+      return Place.of(key, levels.requirements().replicas(key), levels.ring());
+    }, request.anchor());
+  }
 
   boolean hasLevel() {
     return !writeLevels.isEmpty() || !packedLevel.isMajority();
@@ -350,7 +502,7 @@ final class Execution extends CompositeCoordination {
 
   /** It ends before this request, which may then ask for more time. */
   private void gather(Map<Key, CommitLevel> levels, String side, EventContext context) {
-    stage = Stage.GATHERING;
+    moveTo(Stage.GATHERING);
     trouble = new Outcome.Refused(request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
         side + " level " + levels.values().iterator().next().level() + " was not reached");
     context
@@ -372,8 +524,7 @@ final class Execution extends CompositeCoordination {
   }
 
   void onApplied() {
-    isApplied = true;
-    mayBeApplied = true;
+    fate = Fate.APPLIED;
   }
 
   /**
@@ -381,14 +532,14 @@ final class Execution extends CompositeCoordination {
    * that another executor has time. Any other request ends after one timeout if the replicas of its level are silent.
    */
   void endIfStuck(EventContext context) {
-    if (isAside || stage == Stage.ANSWERED) {
+    if (isAside() || stage == Stage.ANSWERED) {
       return;
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
         && ((isOverdue(context) && !Slowness.delaysEachExecutor(keys, context))
             || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
-            || (failures > 0 && Routes.givesBack(request, context)))) {
+            || (setbacks.failures() > 0 && Routes.givesBack(request, context)))) {
       giveBack(context);
     } else if (ageMillis(context) >= timeoutMillis && (request.mayTakeLonger() || isProlonged())
         && isCutOff(timeoutMillis / 2, context)) {
@@ -419,8 +570,8 @@ final class Execution extends CompositeCoordination {
         request.leftMillis() - timeoutMillis - Slowness.extraMillis(request.key(), context));
     long waitedMillis = Math.min(ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis),
         context.now().steadyMillis() - overtakenMillis);
-    return waitedMillis > ownMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
-        && !hasMetLongWork;
+    return waitedMillis > ownMillis / 2 && !setbacks.awaitsRepair() && stage != Stage.GATHERING && !isApplied()
+        && !hasMetLongWork();
   }
 
   /** Whether the replicas that were not silent for so long are too few. */
@@ -446,15 +597,15 @@ final class Execution extends CompositeCoordination {
   void forgetFetched(EventContext context) {
     context.values().release(this);
     fetched = new Fetched();
-    hasFetched = false;
-    sharesFetched = false;
+    fetch = Fetch.NONE;
   }
 
   /** Runs again after a random time, which grows with its failures. */
   void pause(long random, EventContext context) {
-    stage = Stage.PAUSED;
+    moveTo(Stage.PAUSED);
     readyMillis = context.now().wallMillis();
-    context.wakeAfter(this, Math.floorMod(random, Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(failures, 10))));
+    context.wakeAfter(this,
+        Math.floorMod(random, Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(setbacks.failures(), 10))));
   }
 
   @Override
@@ -477,18 +628,18 @@ final class Execution extends CompositeCoordination {
    * killed script again. A node of format 6 takes each redirected request for one that is not applied.
    */
   boolean mayLeave(EventContext context) {
-    return !isApplied && !(isAside && request.onlyReads()) && killed.isEmpty()
-        && (!mayBeApplied || context.format() > Format.SIXTH);
+    return !isApplied() && !(isAside() && request.onlyReads()) && killed.isEmpty()
+        && (!mayBeApplied() || context.format() > Format.SIXTH);
   }
 
   /** Whether it goes to the holder of its anchor, if that is another node. A long request claims its keys instead. */
   boolean yields(EventContext context) {
-    return mayLeave(context) && !isAside && request.steering().reason() != Steering.Reason.LAST;
+    return mayLeave(context) && !isAside() && request.steering().reason() != Steering.Reason.LAST;
   }
 
   boolean asksForLease() {
     return switch (request.steering().reason()) {
-      case CHOSEN -> failures > 0 && request.sending() != Request.Sending.NEARBY;
+      case CHOSEN -> setbacks.failures() > 0 && request.sending() != Request.Sending.NEARBY;
       case CONTENDED, LAST -> true;
       case NAMED -> false;
     };
@@ -496,7 +647,7 @@ final class Execution extends CompositeCoordination {
 
   /** After a conflict. Returns whether the request has gone back, because this node has become sick. */
   boolean leavesSickNode(EventContext context) {
-    boolean leaves = !isApplied && !isAside && Routes.givesBack(request, context);
+    boolean leaves = !isApplied() && !isAside() && Routes.givesBack(request, context);
     if (leaves) {
       giveBack(context);
     }
@@ -505,7 +656,7 @@ final class Execution extends CompositeCoordination {
 
   /** Whether another executor can take its place, and loses nothing that this one knows. */
   boolean isUntried() {
-    return failures == 0 && !mayBeApplied && !hasFetched && !hasMetLongWork && killed.isEmpty();
+    return setbacks.failures() == 0 && !mayBeApplied() && !hasFetched() && !hasMetLongWork() && killed.isEmpty();
   }
 
   /** Its anchor has gone to another event loop while it waited. The batches of the two would abort each other. */
@@ -533,25 +684,25 @@ final class Execution extends CompositeCoordination {
   }
 
   void refuse(Outcome.Refused refused, EventContext context) {
-    if (isApplied) {
+    if (isApplied()) {
       missLevel(context);
     } else if (refused.reason() == Outcome.Reason.CONTENTION) {
       context.announce(Effect.Event.STRONG_CONTENTION);
     }
-    answer(mayBeApplied || stage == Stage.IN_BATCH
+    answer(mayBeApplied() || stage == Stage.IN_BATCH
         ? new Outcome.Uncertain("no majority has confirmed the command, it may be applied; " + refused.detail())
         : new Outcome.Refused(refused.reason(), refused.detail() + Refusals.NOTHING_APPLIED), context);
   }
 
   @Override
   public void onTimeout(EventContext context) {
-    boolean hasRunLong = stage == Stage.UNDER_WAY && trouble == null && failures == 0
+    boolean hasRunLong = stage == Stage.UNDER_WAY && trouble == null && setbacks.failures() == 0
         && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2;
-    if (hasRunLong || isAside || hasMetLongWork) {
+    if (hasRunLong || isAside() || hasMetLongWork()) {
       onRanTooLong(context);
       return;
     }
-    if (awaitsRepair && stage != Stage.IN_BATCH && mayTakeLonger()) {
+    if (setbacks.awaitsRepair() && stage != Stage.IN_BATCH && mayTakeLonger()) {
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
       return;
     }
@@ -567,7 +718,7 @@ final class Execution extends CompositeCoordination {
 
   /** Returns whether its client's node now sends it again, with the longest time that a request may have. */
   boolean asksForLongestTime(EventContext context) {
-    boolean asks = hasSpilled && request.extension() == Request.Extension.FURTHER && !mayBeApplied
+    boolean asks = hasSpilled() && request.extension() == Request.Extension.FURTHER && !mayBeApplied()
         && stage != Stage.IN_BATCH && context.format() > Format.SIXTH;
     if (asks) {
       answer(Outcome.LacksTime.FOR_SPILLED_WRITES, context);
@@ -577,8 +728,8 @@ final class Execution extends CompositeCoordination {
 
   /** Whether its writes use up its time. Many quick attempts fail for another reason, which more time does not mend. */
   private boolean isSlowForItsSize() {
-    return hasSpilled && !mayBeApplied && stage != Stage.IN_BATCH
-        && (failures == 0 || maxWorkMillis > request.leftMillis() / SLOW_ATTEMPT_PARTS);
+    return hasSpilled() && !mayBeApplied() && stage != Stage.IN_BATCH
+        && (setbacks.failures() == 0 || maxWorkMillis > request.leftMillis() / SLOW_ATTEMPT_PARTS);
   }
 
   /** Whether it has spilled, and a further attempt would not end in its time. */
@@ -588,7 +739,7 @@ final class Execution extends CompositeCoordination {
 
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
   void onRanTooLong(EventContext context) {
-    if ((isAside || hasMetLongWork) && isOnTrial() && stage != Stage.IN_BATCH) {
+    if ((isAside() || hasMetLongWork()) && isOnTrial() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_LONG_WORK, context);
     } else if (mayTakeLonger() && stage != Stage.IN_BATCH) {
       answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
@@ -598,7 +749,7 @@ final class Execution extends CompositeCoordination {
             context);
       }
     } else {
-      if (isAside && callsScripts && !request.mayTakeLonger()) {
+      if (isAside() && callsScripts() && !request.mayTakeLonger()) {
         context.announce(Effect.Event.SCRIPT_OVERDUE);
       }
       refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),

@@ -1,15 +1,12 @@
 package dev.torc.cluster.commit.executor;
 
 import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Lane;
-import dev.torc.cluster.commit.execution.PieceWriter;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.commit.execution.ValueBlocks;
-import dev.torc.cluster.commit.level.CommitLevel;
 import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.commit.level.LevelCheck;
 import dev.torc.cluster.commit.route.DetourCoordination;
@@ -44,7 +41,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * Runs ordered requests in rounds, and has their writes committed as batches. An event loop has one. Safety does not
@@ -204,8 +200,8 @@ public final class Executor {
   }
 
   /**
-   * An executor holds each id once. A second send takes the place of the first one, unless it has taken a detour.
-   * Such a one may be the older of the two.
+   * An executor holds each id once. A second send takes the place of the first one, unless it has taken a detour. Such
+   * a one may be the older of the two.
    */
   void onArrived(Execution execution, EventContext context) {
     var first = byId.get(execution.request.id());
@@ -214,8 +210,7 @@ public final class Executor {
       return;
     }
     if (first != null) {
-      execution.mayBeApplied = first.mayBeApplied || first.stage == Execution.Stage.IN_BATCH;
-      first.answer(new Outcome.Uncertain("the request was sent again, it may be applied"), context);
+      execution.replace(first, context);
     }
     if (first == null && Routes.givesBack(execution.request, context)) {
       execution.answer(Routes.DECLINED, context);
@@ -230,7 +225,7 @@ public final class Executor {
     if (execution.gathers(context)) {
       return;
     }
-    if (execution.isAside) {
+    if (execution.isAside()) {
       longRequests.add(execution);
       return;
     }
@@ -241,7 +236,7 @@ public final class Executor {
   }
 
   void onAnswered(Execution execution, EventContext context) {
-    if (execution.isAside) {
+    if (execution.isAside()) {
       longRequests.onAnswered(execution, context);
     }
     if (byId.remove(execution.request.id(), execution)) {
@@ -253,7 +248,7 @@ public final class Executor {
    * A replica counts the elements of the key, as after a large trim of a stream. Its requests get the time for that.
    */
   void onCounting(Key key, EventContext context) {
-    byId.values().stream().filter(it -> it.stage == Execution.Stage.UNDER_WAY && it.keys.contains(key)).toList()
+    byId.values().stream().filter(it -> it.isUnderWay() && it.keys().contains(key)).toList()
         .forEach(it -> it.onLongWait(false, context));
   }
 
@@ -265,9 +260,9 @@ public final class Executor {
   /** The requests run again, before those that wait. */
   void repeat(List<Execution> executions) {
     for (var execution : executions.reversed()) {
-      if (execution.stage != Execution.Stage.ANSWERED) {
-        execution.stage = Execution.Stage.UNDER_WAY;
-        if (execution.isAside) {
+      if (!execution.isAnswered()) {
+        execution.onQueued();
+        if (execution.isAside()) {
           longRequests.add(execution);
         } else {
           waiting.addFirst(execution);
@@ -290,13 +285,14 @@ public final class Executor {
   public void onTick(EventContext context) {
     longRequests.onTick(context);
     if (longRequests.holdsKeys()) {
-      waiting.stream().filter(it -> longRequests.keepsFrom(it, it.keys)).toList()
-          .forEach(it -> it.onLongWait(longRequests.holdsForLong(it.keys), context));
+      waiting.stream().filter(it -> longRequests.keepsFrom(it, it.keys())).toList()
+          .forEach(it -> it.onLongWait(longRequests.holdsForLong(it.keys()), context));
     }
     if (context.values().hasWaiters()) {
       // The holder of a key may wait for this memory.
-      waiting.stream().filter(it -> it.fetched.bytes() > Outlines.LARGE_BYTES
-          && (hasAny(held, it.keys) || longRequests.keepsFrom(it, it.keys))).forEach(it -> it.forgetFetched(context));
+      waiting.stream().filter(it -> it.fetched().bytes() > Outlines.LARGE_BYTES
+          && (hasAny(held, it.keys()) || longRequests.keepsFrom(it, it.keys())))
+          .forEach(it -> it.forgetFetched(context));
     }
     window.onTick(context);
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
@@ -317,17 +313,11 @@ public final class Executor {
   }
 
   private Round<Execution> roundAside(Execution execution, EventContext context) {
-    var levels = KeyLevels.of(execution.request, context);
-    var declared = new LinkedHashSet<>(execution.keys);
-    execution.packedLevel = CommitLevel.MAJORITY;
-    var pieces = Optional.of(new PieceWriter((key, isWritten) -> {
-      execution.packedLevel = execution.packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
-          .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
-      return Place.of(key, levels.requirements().replicas(key), levels.ring());
-    }, execution.request.anchor()));
+    var pieces = Optional.of(execution.pieceWriter(context));
     var aside = new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
-        new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas)).withKilled(execution.killed);
-    return execution.callsScripts ? aside.asLongScript(execution::onAdmitted) : aside;
+        new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas()))
+        .withKilled(execution.killed);
+    return execution.callsScripts() ? aside.asLongScript(execution::onAdmitted) : aside;
   }
 
   /** Reads a {@linkplain Round#isRemote remote} key for a round that waits for the answer. */
@@ -363,10 +353,10 @@ public final class Executor {
     var moved = new ArrayList<Execution>(0);
     long movedBytes = 0;
     for (var execution : waiting) {
-      if (execution.stage == Execution.Stage.ANSWERED || execution.endsAtMillis() <= context.now().steadyMillis()) {
+      if (execution.isAnswered() || execution.endsAtMillis() <= context.now().steadyMillis()) {
         continue;
       }
-      var keys = execution.keys;
+      var keys = execution.keys();
       if (longRequests.keepsFrom(execution, keys)) {
         left.add(execution);
       } else if (belongsElsewhere(execution.request) && execution.isUntried() && moved.size() < MOST_OF_A_ROUND
@@ -375,16 +365,17 @@ public final class Executor {
         movedBytes += execution.request.work().bytes();
       } else if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
           || (onlyReads && !execution.request.onlyReads())
-          || !execution.hasFetched && hasAny(fetchedFor, keys)
-          || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
+          || !execution.hasFetched() && hasAny(fetchedFor, keys)
+          || (execution.setbacks.runsAlone()
+              && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys(), keys)))) {
         left.add(execution);
         reserved.addAll(keys);
       } else if (execution.hasWaitedForSickNode(context)) {
         givenBack.add(execution);
       } else {
         jobs.add(execution.job());
-        reserved.addAll(execution.runsAlone ? keys : List.of());
-        fetchedFor.addAll(execution.hasFetched ? keys : List.of());
+        reserved.addAll(execution.setbacks.runsAlone() ? keys : List.of());
+        fetchedFor.addAll(execution.hasFetched() ? keys : List.of());
       }
     }
     waiting = left;
@@ -453,7 +444,7 @@ public final class Executor {
       round = null;
       ranMillis += context.now().steadyMillis() - roundBegunMillis;
     }
-    ended.spool().ifPresent(spool -> ended.all().getFirst().hasSpilled = true);
+    ended.spool().ifPresent(spool -> ended.all().getFirst().onSpilled());
     if (fault.isPresent()) {
       ended.all().forEach(
           it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
@@ -475,12 +466,8 @@ public final class Executor {
     for (var job : group.jobs()) {
       var execution = job.id();
       executions.add(execution);
-      execution.hasWritten |= job.hasWritten();
+      execution.onRun(job, group.needs().isEmpty() && group.torn().isEmpty() && !group.overlong().contains(execution));
       isStale |= !onRan(job, context);
-      execution.callsScripts |= job.callsScripts();
-      execution.keys = group.needs().isEmpty() && group.torn().isEmpty() && !group.overlong().contains(execution)
-          ? job.keys()
-          : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();
     }
     if (isStale) {
       executions.forEach(it -> it.forgetFetched(context));
@@ -534,23 +521,21 @@ public final class Executor {
 
   /** Returns whether the run is worth a vote. */
   private boolean onRan(Round.Done<Execution> job, EventContext context) {
-    if (job.id().isAside) {
+    if (job.id().isAside()) {
       return longRequests.onRan(job.id(), job.keys(), context);
     }
     job.id().onRan(roundBegunMillis, context.now().steadyMillis());
-    return job.id().stage != Execution.Stage.ANSWERED && !hasAny(held, job.keys())
+    return !job.id().isAnswered() && !hasAny(held, job.keys())
         && !hasAny(releasedInRound, job.keys())
         && !longRequests.keepsFrom(job.id(), job.keys());
   }
 
-  /** What was fetched belongs to the executor's own thread. */
   private void moveAside(Execution execution, EventContext context) {
-    if (execution.isAside) {
+    if (execution.isAside()) {
       execution.onRanTooLong(context);
     } else {
-      context.announce(execution.callsScripts ? Effect.Event.SCRIPT_ASIDE : Effect.Event.COMMAND_ASIDE);
-      execution.isAside = true;
-      execution.forgetFetched(context);
+      context.announce(execution.callsScripts() ? Effect.Event.SCRIPT_ASIDE : Effect.Event.COMMAND_ASIDE);
+      execution.moveAside(context);
       repeat(List.of(execution));
     }
   }
@@ -575,7 +560,7 @@ public final class Executor {
       }
       for (var place : group.packed().quorums()) {
         refusal = refusal
-            .or(() -> LevelCheck.unreachable(place, job.id().packedLevel, job.id().request.onlyReads(), context));
+            .or(() -> LevelCheck.unreachable(place, job.id().packedLevel(), job.id().request.onlyReads(), context));
       }
       refusal.ifPresent(refused -> job.id().refuse(refused, context));
       any |= refusal.isPresent();
@@ -586,9 +571,10 @@ public final class Executor {
   /** If a key keeps changing while it is read, a check finds the executor that writes it. */
   private void onTorn(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
     group.torn().forEach(cache::drop);
-    executions.stream().filter(it -> it.isAside).forEach(it -> it.onOvertaken(group.torn(), context));
+    executions.stream().filter(Execution::isAside).forEach(it -> it.onOvertaken(group.torn(), context));
     executions.forEach(it -> it.forgetFetched(context));
-    if (executions.getFirst().differences++ == 0 || group.keys().isEmpty()) {
+    executions.getFirst().setbacks.onTorn();
+    if (executions.getFirst().setbacks.differences() == 1 || group.keys().isEmpty()) {
       repeat(executions);
     } else {
       var draft = draft(group, context);
@@ -597,21 +583,17 @@ public final class Executor {
   }
 
   private void fetch(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
-    var fetched = executions.getFirst().fetched;
-    boolean isAside = executions.getFirst().isAside;
+    var fetched = executions.getFirst().fetched();
+    boolean isAside = executions.getFirst().isAside();
     var keys = isAside ? List.<KeyResult>of() : group.keys();
     hold(keys);
     executions.subList(1, executions.size()).forEach(context.values()::release);
     long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
     context.open(new FetchCoordination(group.needs(), executions.getFirst(),
-        (isAside && executions.getFirst().callsScripts ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
+        (isAside && executions.getFirst().callsScripts() ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
         left, (failure, later) -> {
           release(keys);
-          for (var execution : executions) {
-            execution.fetched = fetched;
-            execution.hasFetched = true;
-            execution.sharesFetched |= executions.size() > 1;
-          }
+          executions.forEach(it -> it.onFetched(fetched, executions.size() > 1));
           if (failure.isEmpty()) {
             repeat(executions);
           } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
@@ -624,16 +606,10 @@ public final class Executor {
 
   /** The limit holds for one request. So the requests of a group try alone first. A listing of keys is always kept. */
   private void onTooLarge(List<Execution> group, Outcome.Refused refusal, EventContext context) {
-    var first = group.getFirst();
-    if (first.awaitsReplicas) {
-      first.refuse(refusal, context);
-    } else if (!first.sharesFetched || first.runsAlone) {
-      first.awaitsReplicas = true;
-      first.isAside = true;
-    }
+    group.getFirst().onFetchTooLarge(refusal, context);
     for (var execution : group) {
       execution.forgetFetched(context);
-      execution.runsAlone = true;
+      execution.setbacks.runAlone();
     }
     repeat(group);
   }

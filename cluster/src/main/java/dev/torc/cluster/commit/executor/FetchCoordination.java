@@ -73,7 +73,7 @@ final class FetchCoordination extends CompositeCoordination {
     super(new ReplyTarget.None(), timeoutMillis);
     this.waiting = new ArrayDeque<>(Need.together(needs));
     this.owner = owner;
-    this.into = owner.fetched;
+    this.into = owner.fetched();
     this.aboveBytes = Need.threshold(waiting, into.bytes());
     this.keys = waiting.size();
     this.mostBytes = mostBytes;
@@ -134,7 +134,7 @@ final class FetchCoordination extends CompositeCoordination {
   private boolean hasRoomFor(Need need, EventContext context) {
     long next = need instanceof Need.Look look ? look.valueBytes() : 0;
     return openValueBytes < Outlines.PIECE_BYTES
-        && context.values().reserve(this, (owner.isAside ? 0 : into.bytes()) + openValueBytes + next, context);
+        && context.values().reserve(this, (owner.isAside() ? 0 : into.bytes()) + openValueBytes + next, context);
   }
 
   @Override
@@ -144,7 +144,7 @@ final class FetchCoordination extends CompositeCoordination {
 
   @Override
   public Coordination holder(EventContext context) {
-    return !owner.isAside && context.isOpen(owner) ? owner : this;
+    return !owner.isAside() && context.isOpen(owner) ? owner : this;
   }
 
   @Override

@@ -70,7 +70,7 @@ final class LongRequests {
     }
 
     private int setbacks() {
-      return execution.failures + execution.differences;
+      return execution.setbacks.failures() + execution.setbacks.differences();
     }
 
     /** How many of its attempts have failed while it held its keys; negative if it holds none yet. */
@@ -125,7 +125,8 @@ final class LongRequests {
     var aside = all.computeIfAbsent(execution, Aside::new);
     inLanes.remove(aside);
     aside.kind = kindOf(execution);
-    int maxKeys = Math.clamp((long) execution.contested.size() + execution.request.keys().size(), FIRST_CLAIMED_KEYS,
+    int maxKeys = Math.clamp((long) execution.setbacks.contested().size() + execution.request.keys().size(),
+        FIRST_CLAIMED_KEYS,
         MAX_HELD_KEYS);
     aside.keys = aside.setbacksWithKeys() < 0
         ? Collections.emptySet()
@@ -141,7 +142,7 @@ final class LongRequests {
     if (execution.request.work() instanceof Work.Publish) {
       return Kind.PUBLICATION;
     }
-    return execution.callsScripts ? Kind.SCRIPT : execution.isOnTrial() ? Kind.TRIAL : Kind.COMMAND;
+    return execution.callsScripts() ? Kind.SCRIPT : execution.isOnTrial() ? Kind.TRIAL : Kind.COMMAND;
   }
 
   void onAnswered(Execution execution, EventContext context) {
@@ -224,14 +225,14 @@ final class LongRequests {
 
   /** The first attempt begins with its claim. It mostly succeeds, and would only lose a round trip. */
   private static boolean awaitsClaim(Aside aside) {
-    var claim = aside.execution.claim;
-    return aside.setbacksWithKeys() > 0 && claim != null && claim.state() != KeyClaim.State.GRANTED;
+    return aside.setbacksWithKeys() > 0
+        && aside.execution.claim().filter(claim -> claim.state() != KeyClaim.State.GRANTED).isPresent();
   }
 
   private void claimIfNeeded(Aside aside, EventContext context) {
     var execution = aside.execution;
     if (aside.keys.isEmpty() || (execution.isOnTrial() && aside.setbacks() == 0)
-        || (execution.claim != null && aside.setbacksAtClaim == aside.setbacks())) {
+        || (execution.claim().isPresent() && aside.setbacksAtClaim == aside.setbacks())) {
       return;
     }
     var request = execution.request;

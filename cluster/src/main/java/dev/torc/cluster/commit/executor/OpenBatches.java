@@ -68,10 +68,7 @@ final class OpenBatches {
   }
 
   void send(Draft draft, EventContext context) {
-    for (var job : draft.jobs) {
-      job.id().forgetFetched(context);
-      job.id().stage = job.id().keepsReply(job) ? Execution.Stage.IN_BATCH : job.id().stage;
-    }
+    draft.jobs.forEach(job -> job.id().onDrafted(job, context));
     draft.chargedBytes = draft.isAside() ? 0 : draft.heldBytes();
     heldBytes += draft.chargedBytes;
     if (!draft.needsBatch()) {
@@ -141,7 +138,7 @@ final class OpenBatches {
 
   /** A recovery decides the batch. It may commit it, so the copies of its keys may be stale. */
   void onUndecided(Draft draft, Votes votes, EventContext context) {
-    draft.jobs.forEach(job -> job.id().mayBeApplied |= job.id().stage == Execution.Stage.IN_BATCH);
+    draft.jobs.forEach(job -> job.id().onUndecided());
     draft.keys.forEach(key -> cache.drop(key.key()));
     onAborted(draft, votes, context);
   }

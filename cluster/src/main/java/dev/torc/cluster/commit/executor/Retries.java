@@ -111,11 +111,10 @@ final class Retries {
     var atOnce = new ArrayList<Execution>();
     for (var job : draft.jobs) {
       var execution = job.id();
-      if (execution.stage != Execution.Stage.ANSWERED) {
-        execution.stage = Execution.Stage.UNDER_WAY;
-        execution.failures++;
-        execution.lackedVotes |= votes.conflicts.isEmpty() && votes.done.isEmpty();
-        if (!answers(execution, draft, votes, context) && !waits(execution, job.keys(), votes, hasShrunk, context)) {
+      if (!execution.isAnswered()) {
+        var own = votes.conflicts.stream().filter(it -> execution.isAside() || job.keys().contains(it.key())).toList();
+        execution.onBatchFailed(votes, own.isEmpty() && !votes.conflicts.isEmpty() && votes.failure.isEmpty());
+        if (!answers(execution, draft, votes, context) && !waits(execution, own, votes, hasShrunk, context)) {
           atOnce.add(execution);
         }
       }
@@ -137,7 +136,7 @@ final class Retries {
       }
     } else if (votes.lacksDisks() && votes.lacksRoom && !draft.pieces.isEmpty()) {
       execution.refuse(new Outcome.Refused(Outcome.Reason.TOO_LARGE, votes.failure.orElseThrow().reason()), context);
-    } else if (votes.lacksDisks() && execution.runsAlone && draft.jobs.size() == 1) {
+    } else if (votes.lacksDisks() && execution.setbacks.runsAlone() && draft.jobs.size() == 1) {
       execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
     } else if (execution.lacksTimeForRetry(context)) {
       execution.onRanTooLong(context);
@@ -145,10 +144,10 @@ final class Retries {
         && execution.leftMillis(context) < context.config().timeoutMillis()) {
       // The hold of a slow cluster may outlast the request.
       execution.answer(Outcome.LacksTime.FOR_ANY_BYTES, context);
-    } else {
-      execution.runsAlone |= votes.lacksDisks();
+    } else if (votes.lacksDisks()) {
+      execution.setbacks.runAlone();
     }
-    return execution.stage == Execution.Stage.ANSWERED;
+    return execution.isAnswered();
   }
 
   private void answerAgain(Execution execution, KeptReply kept, EventContext context) {
@@ -160,13 +159,12 @@ final class Retries {
   /**
    * Whether the request goes to another executor, or waits here before it runs again.
    *
+   * @param own the conflicts at its keys
    * @param hasShrunk whether duplicates have failed its batch. They are answered now, so a pause would gain nothing
    */
-  private boolean waits(Execution execution, List<Key> keys, Votes votes, boolean hasShrunk, EventContext context) {
-    var own = votes.conflicts.stream().filter(conflict -> execution.isAside || keys.contains(conflict.key())).toList();
-    execution.lostForOthers = own.isEmpty() && !votes.conflicts.isEmpty() && votes.failure.isEmpty();
+  private boolean waits(Execution execution, List<Conflict> own, Votes votes, boolean hasShrunk, EventContext context) {
     if (own.stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG)) {
-      if (execution.isAside) {
+      if (execution.isAside()) {
         execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
       }
       execution.pause(random.nextLong(), context);
@@ -176,15 +174,15 @@ final class Retries {
     if (!own.isEmpty() && (redirects(execution, own, votes, context) || execution.leavesSickNode(context))) {
       return true;
     }
-    execution.trouble = trouble(execution, own.isEmpty() && votes.failure.isEmpty() ? votes.conflicts : own, votes);
+    execution.onTrouble(trouble(execution, own.isEmpty() && votes.failure.isEmpty() ? votes.conflicts : own, votes));
     execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
     var repair = own.stream().map(it -> repairs.get(it.key())).filter(Objects::nonNull).findFirst();
     if (repair.isPresent()) {
       await(repair.get(), execution, votes, context);
-    } else if (execution.failures > Executor.QUICK_FAILURES && !(hasShrunk && own.isEmpty())) {
+    } else if (execution.setbacks.failures() > Executor.QUICK_FAILURES && !(hasShrunk && own.isEmpty())) {
       execution.pause(random.nextLong(), context);
     }
-    return execution.stage == Execution.Stage.PAUSED;
+    return execution.isPaused();
   }
 
   /** Whether the request goes back to its client's node, for the least anchor of its conflicts and its holder. */
@@ -193,13 +191,13 @@ final class Retries {
     int least = Math.min(anchor, conflicts.stream().mapToInt(Conflict::anchor).min().orElseThrow());
     var holder = conflicts.stream().filter(it -> it.anchor() == least && execution.yields(context))
         .flatMap(it -> it.holder().stream()).filter(node -> !node.equals(context.self())).findFirst();
-    boolean hasMoved = execution.request.sending() != Request.Sending.NEARBY && !execution.isAside
+    boolean hasMoved = execution.request.sending() != Request.Sending.NEARBY && !execution.isAside()
         && !executor.hasAnchor(anchor);
     boolean leaves = execution.mayLeave(context)
         && (holder.isPresent() || least < anchor || hasMoved || leavesNearby(execution, conflicts));
     if (leaves) {
       execution.answer(new Outcome.Redirected(conflicts.stream().map(Conflict::key).distinct().toList(), least,
-          holder.map(node -> votes.named(node, context.self())), execution.mayBeApplied), context);
+          holder.map(node -> votes.named(node, context.self())), execution.mayBeApplied()), context);
     }
     return leaves;
   }
@@ -222,14 +220,11 @@ final class Retries {
    */
   private static void await(Repair repair, Execution execution, Votes votes, EventContext context) {
     long tookMillis = context.now().steadyMillis() - repair.begunMillis;
-    execution.differences++;
-    execution.stage = Execution.Stage.PAUSED;
-    execution.awaitsRepair = execution.failures > Executor.QUICK_FAILURES
-        && tookMillis > context.config().timeoutMillis() / 4;
+    execution.awaitRepair(tookMillis > context.config().timeoutMillis() / 4);
     repair.waiting.add(execution);
-    if (!execution.awaitsRepair || !execution.mayTakeLonger()) {
+    if (!execution.setbacks.awaitsRepair() || !execution.mayTakeLonger()) {
       var prompt = repair.replicas.stream().filter(votes::hasAnswered).toList();
-      context.wakeAfter(execution, execution.failures == 1 ? 0 : execution.hedgeMillis(prompt, 0, context));
+      context.wakeAfter(execution, execution.setbacks.failures() == 1 ? 0 : execution.hedgeMillis(prompt, 0, context));
     }
   }
 
@@ -252,9 +247,9 @@ final class Retries {
 
   /** A fetch for the request has failed. */
   void pause(Execution execution, Outcome.Refused trouble, EventContext context) {
-    if (execution.stage != Execution.Stage.ANSWERED) {
-      execution.failures++;
-      execution.trouble = trouble;
+    if (!execution.isAnswered()) {
+      execution.setbacks.onFetchFailed();
+      execution.onTrouble(trouble);
       execution.forgetFetched(context);
       execution.pause(random.nextLong(), context);
     }
@@ -268,7 +263,7 @@ final class Retries {
       behind = behind.afterRepair(key);
       cache.drop(key);
     }
-    repair.waiting.forEach(execution -> execution.awaitsRepair = false);
-    executor.repeat(repair.waiting.stream().filter(it -> it.stage == Execution.Stage.PAUSED).toList());
+    repair.waiting.forEach(execution -> execution.setbacks.onRepaired());
+    executor.repeat(repair.waiting.stream().filter(Execution::isPaused).toList());
   }
 }
