@@ -51,6 +51,11 @@ final class Leases {
     }
   }
 
+  /** The executor has not ended the batch itself, however soon the recovery does. */
+  void onRecovery(long batch) {
+    byBatch.remove(batch);
+  }
+
   void onEnd(BatchStep.End end, Moment now) {
     var voted = byBatch.isEmpty() ? null : byBatch.remove(end.id());
     if (voted == null || end.verdict() != Verdict.COMMITTED) {

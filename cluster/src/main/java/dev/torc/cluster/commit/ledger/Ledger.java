@@ -376,6 +376,7 @@ public final class Ledger<T> {
   // ---- Paxos on the outcome.
 
   private StoreAnswer promise(BatchStep.Recover recover, Moment now) {
+    voting.leases().onRecovery(recover.header().id());
     return withoutPart(recover.header(), recover.untilMillis(), now).orElseGet(() -> {
       var entry = open(recover.header());
       if (recover.ballot() <= entry.promised()) {

@@ -239,10 +239,12 @@ public final class Routes {
         + ExecutorWatch.SILENT_MILLIS;
   }
 
-  /** Whether a peer's request goes back at once. The third node of a detour only passes it on. */
+  /** Whether a peer's request goes back at once. The third node of a detour judges the holder, and not itself. */
   public static boolean declines(Request.Execute request, EventContext context) {
-    return request.steering().holder().orElse(context.self()).equals(context.self())
-        && isSick(request.anchor(), context);
+    var executor = request.steering().holder().orElse(context.self());
+    return executor.equals(context.self())
+        ? isSick(request.anchor(), context)
+        : !usable(request.anchor(), context).test(executor);
   }
 
   /** Whether this node lags, or a live owner of the anchor is fitter. */

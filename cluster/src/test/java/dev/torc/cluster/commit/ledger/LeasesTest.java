@@ -55,6 +55,15 @@ class LeasesTest {
   }
 
   @Test
+  void aCommitOfARecoveryGrantsNoLease() {
+    var batch = nextBatch();
+    ledger.ask(new BatchStep.Prepare(batch, false, false, Optional.of(ASKING)));
+    ledger.ask(new BatchStep.Recover(batch.header(), 1, batch.header().keepMillis()));
+    ledger.ask(new BatchStep.End(id, Verdict.COMMITTED, Optional.empty()));
+    assertThat(prepare(RIVAL)).isEqualTo(YES);
+  }
+
+  @Test
   void aLeaseEndsIfItsHolderStopsAsking() {
     run(ASKING, 1, Verdict.COMMITTED);
     run(new Bid(HOLDER, true, 0), LEASE_MILLIS - 1, Verdict.COMMITTED);

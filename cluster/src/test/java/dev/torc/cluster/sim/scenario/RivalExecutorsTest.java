@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimConnection;
@@ -142,6 +143,26 @@ class RivalExecutorsTest {
     votes.release();
     assertThat(sent.reply()).isEqualTo(":1");
     assertThat(schedule.count(Effect.Event.STRONG_HANDED_ON)).isZero();
+  }
+
+  @Test
+  void noDetourLeadsToAHolderThatTheThirdNodeFindsFar() {
+    Stream.of(nodes[1], nodes[2]).forEach(node -> schedule.cluster.network().setDistance(nodes[0], node, 300, 0));
+    schedule.pass(10_000);
+    var far = schedule.cluster.node(nodes[0]).id();
+    schedule.prefer(nodes[1], nodes[0]);
+    var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it && it.to().equals(far)
+        && it.message() instanceof PeerMessage.Forward);
+    var sent = schedule.send(nodes[1], "INCR a");
+    schedule.passUntil(() -> !forwards.isEmpty());
+    schedule.cluster.nodes().stream().flatMap(node -> node.coordinators().stream())
+        .forEach(loop -> schedule.cluster.nodes().forEach(node -> loop.onFitness(node.id(), Fitness.FIT)));
+    var first = (PeerMessage.Forward) ((Effect.Send) forwards.getFirst()).message();
+    schedule.cluster.node(nodes[1])
+        .perform(new Effect.Send(schedule.cluster.node(nodes[2]).id(), schedule.onDetour(first, nodes[0])));
+    schedule.pass(20);
+    assertThat(forwards).hasSize(1);
+    assertThat(sent.reply()).isEqualTo(":1");
   }
 
   @Test
