@@ -24,6 +24,7 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -248,16 +249,13 @@ public final class BatchCodec {
 
   /** Most places share their replicas, so each list is written once. */
   private static ByteWriter writePlaces(List<Place> places, ByteWriter out) {
-    var lists = new ArrayList<PreferenceList>(4);
+    var lists = new LinkedHashMap<PreferenceList, Integer>();
     var numbers = new int[places.size()];
     for (int i = 0; i < numbers.length; i++) {
-      numbers[i] = lists.indexOf(places.get(i).nodes());
-      if (numbers[i] < 0) {
-        numbers[i] = lists.size();
-        lists.add(places.get(i).nodes());
-      }
+      numbers[i] = lists.computeIfAbsent(places.get(i).nodes(), _ -> lists.size());
     }
-    out.all(lists, (list, to) -> writeNodes(list.nodes(), to).u8(list.owners()).varint(list.next()));
+    out.all(List.copyOf(lists.keySet()),
+        (list, to) -> writeNodes(list.nodes(), to).u8(list.owners()).varint(list.next()));
     out.varint(numbers.length);
     for (int i = 0; i < numbers.length; i++) {
       out.u16(places.get(i).slot()).u8(places.get(i).replicas()).varint(numbers[i]);
