@@ -31,7 +31,7 @@ import java.util.random.RandomGenerator;
  */
 final class Retries {
 
-  private static final int MOST_REPAIRS = 256;
+  private static final int MOST_REPAIRS = 1_024;
 
   private final Executor executor;
   private final CopyCache cache;

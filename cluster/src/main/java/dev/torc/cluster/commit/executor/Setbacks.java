@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 
 /** What has gone wrong for one request at its executor. Each further attempt is more careful for it. */
 final class Setbacks {
-  static final int MAX_CONTESTED = 64;
+  /** All keys of a pipeline's request. It starves if others keep writing one that it has not claimed. */
+  static final int MAX_CONTESTED = 1_024;
 
   /** With which requests for other keys it shares a batch. */
   private enum Sharing {

@@ -36,6 +36,8 @@ import java.util.stream.IntStream;
  */
 final class Voting {
   private static final int MOST_CONFLICTS = 64;
+  /** All keys of a pipeline's request. Each attempt repairs only the keys that its votes name. */
+  private static final int MAX_DIFFERENCES = 1_024;
   private static final int MAX_REFUSED = 4_096;
   private static final long NO_BATCH = 0;
   private static final StoreAnswer YES = new BatchAnswer.Yes();
@@ -326,7 +328,7 @@ final class Voting {
   private Optional<StoreAnswer> difference(List<KeyPart> parts, List<StoreAnswer> answers, boolean isRepeated,
       Moment now) {
     var conflicts = new ArrayList<Conflict>(0);
-    for (int i = 0; i < parts.size() && conflicts.size() < MOST_CONFLICTS; i++) {
+    for (int i = 0; i < parts.size() && conflicts.size() < MAX_DIFFERENCES; i++) {
       var part = parts.get(i);
       if (answers.get(i) instanceof StoreAnswer.Seen seen) {
         if (seen.summary().fingerprint(part.key(), seen.record()) != part.fingerprint()) {
