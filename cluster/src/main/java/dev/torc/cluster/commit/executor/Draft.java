@@ -37,6 +37,8 @@ final class Draft {
   private static final int HEADER_BYTES = 128;
   /** WAIT needs the version of each written key, and the commands of a pipeline share a request. */
   private static final int MAX_WRITTEN_VERSIONS = 10_000;
+  /** With more replicas, the copies of the replies may cost much more than the writes. */
+  private static final int MAX_REPLICAS_WITH_REPLIES = 16;
 
   final List<Round.Done<Execution>> jobs = new ArrayList<>();
   final List<KeyResult> keys = new ArrayList<>();
@@ -178,13 +180,26 @@ final class Draft {
   Batch batchOf(BatchHeader header, NodeId replica) {
     var own = partsOf(replica);
     if (own.size() < parts.size() || bytes > Batch.MAX_ENCODED_BYTES) {
-      return new Batch(header, own, replies);
+      return new Batch(header, own, needsReplies(own) ? replies : List.of());
     }
     if (whole == null) {
       var batch = new Batch(header, own, replies);
       whole = batch.withEncoded(BatchCodec.write(batch, new ByteWriter((int) bytes + HEADER_BYTES)).finish());
     }
     return whole;
+  }
+
+  /**
+   * Whether the replica of these keys must keep the replies. Each batch of a request has its first key, so the replicas
+   * of that key find a duplicate. For a level, the kept reply also shows which replicas have the writes.
+   */
+  private boolean needsReplies(List<KeyPart> own) {
+    if (replicas.size() <= MAX_REPLICAS_WITH_REPLIES || !pieces.isEmpty() || hasLevel()) {
+      return true;
+    }
+    var firstKeys = new LinkedHashSet<Key>();
+    jobs.forEach(job -> firstKeys.add(job.id().request.key()));
+    return own.stream().anyMatch(part -> firstKeys.contains(part.key()));
   }
 
   /** Its own bytes, and those that its requests have read. */

@@ -34,7 +34,11 @@ import java.util.Optional;
 final class FetchCoordination extends CompositeCoordination {
   /** Each part may be a whole page, so only the size of the first ones allows more at once. */
   private static final int FIRST_AT_ONCE = 16;
-  private static final int MOST_AT_ONCE = 256;
+  /** All keys of a pipeline's request. */
+  private static final int MAX_AT_ONCE = 1_024;
+  /** Each part is an open operation, and their number on an event loop is limited. */
+  private static final int MAX_AT_ONCE_IF_CROWDED = 128;
+  private static final long BYTES_AT_ONCE = 1 << 20;
   private static final int KEYS_OF_A_PAGE = 1_000;
 
   /** A smaller collection is fetched whole with its key. */
@@ -61,6 +65,7 @@ final class FetchCoordination extends CompositeCoordination {
   private final Execution owner;
   private final int aboveBytes;
   private final int keys;
+  private final boolean hasOnlyRecords;
   private int open;
   private long openValueBytes;
 
@@ -76,6 +81,7 @@ final class FetchCoordination extends CompositeCoordination {
     this.into = owner.fetched();
     this.aboveBytes = Need.threshold(waiting, into.bytes());
     this.keys = waiting.size();
+    this.hasOnlyRecords = waiting.stream().allMatch(FetchCoordination::isOfRecord);
     this.mostBytes = mostBytes;
     this.executor = executor;
     this.ended = ended;
@@ -86,8 +92,7 @@ final class FetchCoordination extends CompositeCoordination {
     if (!context.isOpen(this)) {
       return;
     }
-    long each = into.bytes() / Math.max(1, asked.size() - open);
-    long atOnce = asked.size() == open ? FIRST_AT_ONCE : Math.clamp((1 << 20) / Math.max(1, each), 2, MOST_AT_ONCE);
+    int atOnce = atOnce(context);
     if (into.bytes() > mostBytes) {
       finish(Optional.of(new Outcome.Refused(Outcome.Reason.TOO_LARGE, "the command reads more than "
           + mostBytes + " bytes from other nodes (client.reply-limit)")), context);
@@ -114,6 +119,20 @@ final class FetchCoordination extends CompositeCoordination {
         case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL, true), target);
       }
     }
+  }
+
+  /** How many parts may be open. Before the first answer, only the size of a key's own record is known to be small. */
+  private int atOnce(EventContext context) {
+    int max = context.isCrowded() ? MAX_AT_ONCE_IF_CROWDED : MAX_AT_ONCE;
+    if (asked.size() == open) {
+      return hasOnlyRecords ? Math.clamp(BYTES_AT_ONCE / aboveBytes, FIRST_AT_ONCE, max) : FIRST_AT_ONCE;
+    }
+    return Math.clamp(BYTES_AT_ONCE / Math.max(1, into.bytes() / (asked.size() - open)), 2, max);
+  }
+
+  /** Whether it asks for the outline of a key's own record, without elements. */
+  private static boolean isOfRecord(Need need) {
+    return need instanceof Need.Look look && look.selected().equals(Selected.NONE) && !look.isOfValues();
   }
 
   private void open(Coordination look, EventContext context) {
@@ -174,7 +193,7 @@ final class FetchCoordination extends CompositeCoordination {
       return;
     }
     into.onSeen(look, seen);
-    boolean isFirst = look.selected().equals(Selected.NONE) && !look.isOfValues();
+    boolean isFirst = isOfRecord(look);
     if (isFirst) {
       executor.absence.onFetched(seen.record().isEmpty());
     }
