@@ -36,7 +36,7 @@ public enum Sickness {
 
   private static final long HOUR = 3_600_000;
 
-  void begin(SimNode node) {
+  public void begin(SimNode node) {
     var cluster = node.cluster();
     var kernel = cluster.kernel();
     var random = kernel.stream("clock", 0);

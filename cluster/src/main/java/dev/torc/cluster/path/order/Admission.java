@@ -99,12 +99,22 @@ public final class Admission {
    * @param bytes that it writes, or is known to read
    */
   public Ticket admit(Kind kind, int count, long bytes, Action turn) {
+    return admit(kind, count, 1, bytes, turn);
+  }
+
+  /**
+   * The same for one of several requests that a connection sends to different executors. A window protects the slowest
+   * executor, which gets only a part of them.
+   *
+   * @param spread so many of these requests count as one
+   */
+  public Ticket admit(Kind kind, int count, int spread, long bytes, Action turn) {
     boolean isLarge = kind != Kind.SCRIPT && kind != Kind.SCRIPT_WITH_TEXT
         && (bytes > LARGE_BYTES || count > LARGE_REQUESTS);
     var window = windows.get((isLarge ? Kind.LARGE : kind).ordinal());
     boolean isNext = window.equals(inTurn) || (window.turns.isEmpty() && requests + waiting < maxRequests);
     if (isNext && hasRoom(window)) {
-      return new Ticket(window, count, bytes);
+      return new Ticket(window, count, spread, bytes);
     }
     waiting += window.turns.add(turn) ? 1 : 0;
     onChange();
@@ -174,21 +184,23 @@ public final class Admission {
     private final Window window;
     private final int count;
     private final long bytes;
-    private final long weight;
+    /** A multiple of a power of two, so that sums of weights are exact. */
+    private final double weight;
     /** Later than the admission, by a quarter of the time that the request gets for its size. */
     private final long startNanos;
-    private final long answeredBefore;
+    private final double answeredBefore;
     private Ticket earlier;
     private Ticket later;
     private boolean counts = true;
     private boolean hasEnded;
 
     /** No request takes more than half of a window, so it does not stop all others. */
-    private Ticket(Window window, int count, long bytes) {
+    private Ticket(Window window, int count, int spread, long bytes) {
       this.window = window;
       this.count = count;
       this.bytes = bytes;
-      this.weight = Math.clamp((long) window.size / 2, 1, count + bytes / BYTES_OF_A_REQUEST);
+      this.weight = Math.min(Math.floor(window.size / 2),
+          (double) count / Integer.highestOneBit(spread) + (double) (bytes / BYTES_OF_A_REQUEST));
       this.startNanos = loop.nanos() + ByteTime.millis(bytes) * NANOS_OF_MILLI / 4;
       this.answeredBefore = window.answered;
       held += count;
@@ -243,13 +255,13 @@ public final class Admission {
     private final long maxHeldBytes;
     private long heldBytes;
     private double size;
-    private long used;
+    private double used;
     /** The sum of the weights of all answers. */
-    private long answered;
+    private double answered;
     /** The weight of the tickets that wait for locks, and when the last of those has ended. */
-    private long aside;
+    private double aside;
     private long asideEndNanos = loop.nanos() - timeoutNanos;
-    private long peak;
+    private double peak;
     private long peakSinceNanos = loop.nanos();
     /** The tickets that count are a list, in the order of their admission. */
     private Ticket oldest;
@@ -267,7 +279,7 @@ public final class Admission {
      * While requests that wait for locks are being answered, they are a queue like any other: long scripts on one key.
      */
     private double load() {
-      return (double) (aside > 0 && (double) (loop.nanos() - asideEndNanos) < queueNanos ? used + aside : used);
+      return aside > 0 && (double) (loop.nanos() - asideEndNanos) < queueNanos ? used + aside : used;
     }
 
     private void setAside(Ticket ticket) {
@@ -295,7 +307,7 @@ public final class Admission {
     private void forgetUnused(long now) {
       long periods = (now - peakSinceNanos) / (TIMEOUTS_OF_USE * timeoutNanos);
       if (periods > 0) {
-        size = Math.min(size, (double) Math.max(firstSize, periods > 1 ? 0 : 2 * peak));
+        size = Math.min(size, Math.max(firstSize, periods > 1 ? 0 : 2 * peak));
         peak = used;
         peakSinceNanos = now;
       }
@@ -331,19 +343,19 @@ public final class Admission {
     private void adapt(Ticket ticket, long now) {
       answered += ticket.weight;
       double nanos = ticket.ageNanos(now);
-      boolean mayGrow = size < (double) Math.max(firstSize, 2 * peak);
+      boolean mayGrow = size < Math.max(firstSize, 2 * peak);
       if (nanos <= queueNanos && !mayGrow) {
         return;
       }
       double network = Math.min(nanos, networkNanos(now));
       double target = Math.min(queueNanos + networkNanos(now), timeoutNanos / 2.0);
-      double share = (double) ticket.weight
+      double share = ticket.weight
           * Math.min(1, nanos / Math.max(oldest.ageNanos(now), (double) timeoutNanos / DOUBLINGS_OF_A_TIMEOUT));
-      if (nanos > target && size <= 2.0 * (double) (used + turns.size())) {
+      if (nanos > target && size <= 2 * (used + turns.size())) {
         size = Math.max(minSize, size + share * (target / nanos - 1));
       } else if (nanos < target && mayGrow) {
         // The first answers of a burst are quick. By Little's law, their rate shows how long the last ones will take.
-        double backlog = Math.max(1, (double) used / (double) (answered - ticket.answeredBefore));
+        double backlog = Math.max(1, used / (answered - ticket.answeredBefore));
         size += share * Math.clamp(target / (network + (nanos - network) * backlog) - 1, 0, 1);
       }
     }

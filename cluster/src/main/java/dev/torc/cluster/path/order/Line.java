@@ -13,7 +13,6 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.RequestId;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
@@ -37,14 +36,20 @@ import java.util.function.Consumer;
  * one request in flight. At the end of the event loop's turn, it sends the commands that wait as the next request.
  *
  * <p>
- * Each command fails by itself. If a request of several is refused, each of them is sent alone. If the executor has run
- * only the first ones, the others begin the next request. While the client does not read its replies, or they pile up
- * behind a command of another line, nothing is sent.
+ * Each command fails by itself. If a request of several is refused, they are sent again in smaller requests, until the
+ * refused command is alone. If the executor has run only the first ones, the others begin the next request. While the
+ * client does not read its replies, or they pile up behind a command of another line, nothing is sent.
  */
 public final class Line extends CommandScope {
-  private static final int MOST_COMMANDS = 128;
-  private static final long MOST_BYTES = 1 << 20;
-  private static final int MOST_VOTERS = 16;
+  /** A command counts at least as one key. From 2,000 keys on, the executor would take a request for a long one. */
+  private static final int MAX_KEYS = 1_024;
+  private static final long MAX_BYTES = 1 << 20;
+  /** A refusal may take a timeout, and each part takes a round trip. So a full request is split three times at most. */
+  private static final int PARTS_AFTER_REFUSAL = 10;
+  /** The commands that an executor has not run are sent again in requests of at least this size. */
+  private static final int MIN_RESENT_COMMANDS = 128;
+  /** For the admission, a request of more commands is a large one, so that single commands pass it. */
+  private static final int MAX_SMALL_COMMANDS = 128;
   /** The number of open requests bounds the copies of shorter texts. */
   private static final long MIN_COUNTED_TEXT_BYTES = 1 << 10;
   /** A full pipeline of smaller replies stays within a few MB. */
@@ -65,11 +70,15 @@ public final class Line extends CommandScope {
   private final Deque<Place> places = new ArrayDeque<>(2);
   private final Action schedule = this::schedule;
   private final Action send = () -> runNow(this::send);
+  private final Action admissionTurn = () -> runNow(this::onAdmissionTurn);
   /** Null unless a request is in flight. */
   private Admission.Ticket ticket;
   /** Whether that request counts in the window. */
   private boolean isInWindow;
   private boolean isScheduled;
+  private boolean awaitsAdmission;
+  /** Whether a command has left whose place is still in the line. */
+  private boolean hasGaps;
   /** How many places have a deferred step. */
   private int deferred;
   /** Whether the executor of the last request has lacked the text of a script. */
@@ -96,7 +105,8 @@ public final class Line extends CommandScope {
     private long readBytes;
     private boolean mayReturnValues = true;
     private boolean isSent;
-    private boolean goesAlone;
+    /** Of a request that has this command. */
+    private int maxCommands = MAX_KEYS;
     private boolean hasLeft;
 
     private Place(ConnectionTerms by, Consumer<RespValue> reply) {
@@ -148,7 +158,7 @@ public final class Line extends CommandScope {
     /** The command gets a request of its own, with this id. */
     void identify(RequestId id) {
       by = by.withRequestId(id);
-      goesAlone = true;
+      maxCommands = 1;
     }
 
     /** Leaves the line with this reply. */
@@ -165,6 +175,7 @@ public final class Line extends CommandScope {
     public void leave(Action nextStep) {
       if (!hasLeft) {
         hasLeft = true;
+        hasGaps = true;
         releases.forEach(Action::run);
         command.resume(nextStep);
         schedule();
@@ -186,9 +197,13 @@ public final class Line extends CommandScope {
     /** A request has one choice of levels, and teaches one session. */
     @SuppressWarnings("ReferenceEquality")
     private boolean goesWith(Place first) {
-      return !goesAlone && !first.goesAlone && by.readLevel().equals(first.by.readLevel())
-          && by.write().equals(first.by.write())
+      return by.readLevel().equals(first.by.readLevel()) && by.write().equals(first.by.write())
           && by.writes() == first.by.writes() && by.session().equals(first.by.session());
+    }
+
+    private void sendAgain(int commands) {
+      maxCommands = Math.clamp(commands, 1, maxCommands);
+      isSent = false;
     }
 
     private Program program() {
@@ -242,16 +257,25 @@ public final class Line extends CommandScope {
     if (deferred > 0) {
       runDeferred();
     }
-    // A place holds the arguments and texts of its command. After the reply, no budget counts them.
-    places.removeIf(place -> place.hasLeft);
+    if (hasGaps) {
+      hasGaps = false;
+      // A place holds the arguments and texts of its command. After the reply, no budget counts them.
+      places.removeIf(place -> place.hasLeft);
+    }
 
     if (places.isEmpty()) {
       sender.onEmpty.accept(owner, this);
     } else if (connection.isHeld() || isBackedUp(places.peek())) {
       connection.afterOutput(schedule);
-    } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())) {
+    } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())
+        && !awaitsAdmission) {
       sendIfAdmitted(next());
     }
+  }
+
+  private void onAdmissionTurn() {
+    awaitsAdmission = false;
+    send();
   }
 
   /** Whether the reply of the command would only add to those that wait for its client. */
@@ -269,16 +293,20 @@ public final class Line extends CommandScope {
       takesValues |= place.mayReturnValues;
     }
     takesValues &= !onlyRead(next);
-    if (takesValues && !window.hasRoom(schedule)) {
+    if (takesValues && !window.hasRoom(send)) {
       return;
     }
-    var kind = hasScript ? Admission.Kind.SCRIPT : Admission.Kind.ORDERED;
+    var kind = hasScript
+        ? Admission.Kind.SCRIPT
+        : next.size() > MAX_SMALL_COMMANDS ? Admission.Kind.LARGE : Admission.Kind.ORDERED;
     long textBytes = sendsTexts && hasScript ? texts(next).values().stream().mapToLong(Bytes::size).sum() : 0;
     if (textBytes >= MIN_COUNTED_TEXT_BYTES) {
       kind = Admission.Kind.SCRIPT_WITH_TEXT;
       bytes += textBytes;
     }
-    ticket = sender.admission.admit(kind, Math.ceilDiv(next.size(), COMMANDS_OF_A_REQUEST), bytes, send);
+    ticket = sender.admission.admit(kind, Math.ceilDiv(next.size(), COMMANDS_OF_A_REQUEST), spread(), bytes,
+        admissionTurn);
+    awaitsAdmission = ticket == null;
     if (ticket != null) {
       isInWindow = takesValues;
       if (isInWindow) {
@@ -286,6 +314,12 @@ public final class Line extends CommandScope {
       }
       send(next);
     }
+  }
+
+  /** Over how many groups of replicas the lines of the connection spread their requests. */
+  private int spread() {
+    var ring = sender.requests.ring();
+    return Math.max(1, Math.min(window.lines(), ring.members().size() / ring.replicas()));
   }
 
   /** The code that a request of these commands carries. */
@@ -327,25 +361,22 @@ public final class Line extends CommandScope {
       return List.of(first);
     }
     var next = new ArrayList<Place>();
-    var voters = new LinkedHashSet<NodeId>();
     var called = new LinkedHashSet<String>();
     long textBytes = 0;
     long bytes = 0;
+    long keys = 0;
+    int maxCommands = MAX_KEYS;
     for (var place : places) {
-      if (place.hasLeft) {
-        continue;
-      }
-      if (!place.isWaiting() || next.size() == MOST_COMMANDS) {
+      maxCommands = Math.min(maxCommands, place.maxCommands);
+      if (!place.isWaiting() || next.size() >= maxCommands) {
         break;
       }
       bytes += place.work.bytes() + place.readBytes;
-      if (sender.requests.members() > MOST_VOTERS) {
-        place.work.keys().forEach(key -> voters.addAll(sender.requests.replicasOf(key)));
-      }
+      keys += Math.max(1, place.work.keys().size());
       long newBytes = place.work.addTextsTo(called);
       textBytes += newBytes;
-      boolean isFull = bytes > MOST_BYTES || (newBytes > 0 && textBytes > MOST_BYTES);
-      if (!next.isEmpty() && (isFull || voters.size() > MOST_VOTERS || !place.goesWith(first))) {
+      boolean isFull = keys > MAX_KEYS || bytes > MAX_BYTES || (newBytes > 0 && textBytes > MAX_BYTES);
+      if (!next.isEmpty() && (isFull || !place.goesWith(first))) {
         break;
       }
       next.add(place);
@@ -400,7 +431,6 @@ public final class Line extends CommandScope {
   private void onOutcome(List<Place> sent, Outcome outcome) {
     endRequest();
     if (outcome instanceof Outcome.Executed executed) {
-
       var results = ProgramResult.decode(executed.reply());
       // The repetition of KV.ONCE may get the kept result of an earlier attempt, which has no versions.
       if (sender.requests.events().isMonitored() && (executed.isWhole() || !executed.versions().isEmpty()
@@ -409,23 +439,29 @@ public final class Line extends CommandScope {
       }
       onResults(sent, results);
     } else if (outcome instanceof Outcome.Refused && sent.size() > 1) {
-      for (var place : sent) {
-        place.goesAlone = true;
-        place.isSent = false;
-      }
+      split(sent);
     } else {
-      sent.forEach(place -> place.resume(() -> onError(place, sent, outcome)));
+      onError(sent, outcome);
     }
     schedule();
   }
 
+  /** A refusal names no command. Those with a key that lacks a majority explain it. Otherwise any command may. */
+  private void split(List<Place> refused) {
+    var unreachable = refused.stream()
+        .filter(place -> !place.work.keys().stream().allMatch(sender.requests::reachesMajority))
+        .toList();
+    refused.forEach(place -> place.sendAgain(unreachable.isEmpty() ? refused.size() / PARTS_AFTER_REFUSAL : MAX_KEYS));
+    unreachable.forEach(place -> place.sendAgain(1));
+  }
+
   /** A read must not run again if a later write of its request may be applied, because it could see that write. */
-  private static void onError(Place place, List<Place> sent, Outcome outcome) {
-    var later = sent.subList(sent.indexOf(place) + 1, sent.size());
-    if (place.work.onlyReads() && later.stream().anyMatch(it -> it.work.mayChange(place.work.keys()))) {
-      place.fail(errorOf(place.work, outcome));
-    } else {
-      place.onError.accept(errorOf(place.work, outcome));
+  private static void onError(List<Place> sent, Outcome outcome) {
+    var isFinal = ProgramWork.readsBeforeChanges(sent.stream().map(place -> place.work).toList());
+    for (int i = 0; i < sent.size(); i++) {
+      var place = sent.get(i);
+      Consumer<Outcome> next = isFinal.get(i) ? place::fail : place.onError;
+      place.resume(() -> next.accept(errorOf(place.work, outcome)));
     }
   }
 
@@ -510,9 +546,9 @@ public final class Line extends CommandScope {
       var result = results.get(i);
       place.resume(() -> place.onResult.accept(result));
     }
-    for (int i = results.size(); i < sent.size(); i++) {
-      sent.get(i).isSent = false;
-    }
+    // The next requests may end as early. Without a result, the executor has only lacked a text.
+    int maxCommands = results.isEmpty() ? MAX_KEYS : Math.max(MIN_RESENT_COMMANDS, 2 * results.size());
+    sent.subList(results.size(), sent.size()).forEach(place -> place.sendAgain(maxCommands));
     schedule();
   }
 

@@ -25,9 +25,10 @@ public final class Lines {
 
   private Line open(Owner owner) {
     if (owner.slot == ConnectionTerms.ALL_SLOTS) {
-      return new Line(owner, sender, new ReplyWindow(1), false);
+      return new Line(owner, sender, new ReplyWindow(sender.loop(), 1), false);
     }
-    var window = windows.computeIfAbsent(owner.connection, first -> new ReplyWindow(first.maxLargeReplies()));
+    var window = windows.computeIfAbsent(owner.connection,
+        first -> new ReplyWindow(sender.loop(), first.maxLargeReplies()));
     window.onLineAdded();
     return new Line(owner, sender, window, false);
   }
@@ -54,7 +55,7 @@ public final class Lines {
     var owner = new Owner(connection, by.slot());
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
     var line = by.requestId().isPresent()
-        ? new Line(owner, sender, new ReplyWindow(1), true)
+        ? new Line(owner, sender, new ReplyWindow(sender.loop(), 1), true)
         : lines.computeIfAbsent(owner, this::open);
     var place = line.add(by, reply);
     place.resume(() -> first.accept(place));

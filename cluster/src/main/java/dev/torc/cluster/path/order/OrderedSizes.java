@@ -4,6 +4,8 @@ import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.spec.KeyUse;
@@ -25,7 +27,7 @@ public final class OrderedSizes {
   /** Whether the reply may have what a key of any type holds. That of an increment is short. */
   public static boolean mayReturnValues(Command command, List<Bytes> words) {
     return switch (command) {
-      case StrongCommand.Add add -> false;
+      case StrongCommand.Add _,HashCommand.IncrBy _,SortedSetCommand.IncrBy _ -> false;
       // Their keys lack the flag for reads, as in Redis.
       case StreamCommand.Claim _,StreamCommand.AutoClaim _ -> true;
       default -> CommandTable.find(words).keyUses(words).stream().anyMatch(KeyUse::isRead);

@@ -4,7 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
-import java.util.Collections;
+import java.util.BitSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +38,21 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
     return !texts.isEmpty();
   }
 
-  boolean mayChange(List<Key> others) {
-    return !onlyReads && (usesAnyKey || !Collections.disjoint(new LinkedHashSet<>(others), keys));
+  /** The indexes of the reads whose keys a later one of these programs may change. */
+  static BitSet readsBeforeChanges(List<ProgramWork> programs) {
+    var reads = new BitSet();
+    var changed = new LinkedHashSet<Key>();
+    boolean changesAnyKey = false;
+    for (int i = programs.size() - 1; i >= 0; i--) {
+      var work = programs.get(i);
+      if (work.onlyReads) {
+        reads.set(i, changesAnyKey || work.keys.stream().anyMatch(changed::contains));
+      } else {
+        changesAnyKey |= work.usesAnyKey;
+        changed.addAll(work.keys);
+      }
+    }
+    return reads;
   }
 
   /** Adds the SHA-1 of each text, and returns the size of the texts that were absent. */

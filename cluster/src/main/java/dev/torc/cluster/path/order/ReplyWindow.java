@@ -1,9 +1,9 @@
 package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.Loop;
 import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Set;
+import java.util.SequencedSet;
 
 /**
  * Limits how many lines of one cluster client have a write in flight that returns values, such as a pop or a script.
@@ -11,13 +11,20 @@ import java.util.Set;
  * of the largest size from each of them. Otherwise the client could lose elements with its connection.
  */
 final class ReplyWindow {
-  private final Set<Action> waiting = new LinkedHashSet<>(0);
+  private final Loop loop;
+  private final SequencedSet<Action> waiting = new LinkedHashSet<>(0);
   private final int size;
   private int open;
   private int lines;
 
-  ReplyWindow(int size) {
+  ReplyWindow(Loop loop, int size) {
+    this.loop = loop;
     this.size = size;
+  }
+
+  /** How many slots of the connection have commands. */
+  int lines() {
+    return lines;
   }
 
   void onLineAdded() {
@@ -29,7 +36,7 @@ final class ReplyWindow {
     return --lines == 0;
   }
 
-  /** If there is no room, {@code retry} runs when a request has ended. */
+  /** If there is no room, {@code retry} runs when there is, and must ask again at once. */
   boolean hasRoom(Action retry) {
     if (open >= size) {
       waiting.add(retry);
@@ -43,8 +50,14 @@ final class ReplyWindow {
 
   void onEnded() {
     open--;
-    var due = List.copyOf(waiting);
-    waiting.clear();
-    due.forEach(Action::run);
+    if (!waiting.isEmpty()) {
+      loop.atEnd(this::giveTurns);
+    }
+  }
+
+  private void giveTurns() {
+    while (open < size && !waiting.isEmpty()) {
+      waiting.removeFirst().run();
+    }
   }
 }

@@ -148,7 +148,7 @@ public final class KeyRequests {
     };
   }
 
-  public int members() {
+  private int members() {
     return ring.get().members().size();
   }
 

@@ -29,10 +29,13 @@ class LineTest {
   void aWriteOfAnyKeyMayChangeWhatAnEarlierCommandReads() {
     var work = new ProgramWork(new Program.Transaction(List.of(), List.of()), List.of(Key.of(0, Bytes.of("named"))),
         Map.of(), false, false, ChosenLevels.MAJORITY);
-    var read = List.of(Key.of(0, Bytes.of("other")));
+    var read = new ProgramWork(work.program(), List.of(Key.of(0, Bytes.of("other"))), Map.of(), true, false,
+        ChosenLevels.MAJORITY);
+    var ofItsKey = work.with(work.program(), read.keys());
 
-    assertThat(work.mayChange(read)).isFalse();
-    assertThat(work.onAnyKey().mayChange(read)).isTrue();
+    assertThat(ProgramWork.readsBeforeChanges(List.of(read, work)).stream()).isEmpty();
+    assertThat(ProgramWork.readsBeforeChanges(List.of(read, work.onAnyKey(), read)).stream()).containsExactly(0);
+    assertThat(ProgramWork.readsBeforeChanges(List.of(read, read, ofItsKey, read)).stream()).containsExactly(0, 1);
   }
 
   @Test
@@ -40,7 +43,7 @@ class LineTest {
     var kernel = new SimKernel(1, false);
     var loop = new KernelLoop(kernel, () -> new Moment(kernel.now(), 0), kernel.nextStream("loop"), Runnable::run);
     var line = new Line(new Lines.Owner(new Client(false, true, false, false, false), ConnectionTerms.ALL_SLOTS),
-        new Line.Sender(null, loop, null, null, (client, empty) -> {}), new ReplyWindow(1), false);
+        new Line.Sender(null, loop, null, null, (client, empty) -> {}), new ReplyWindow(loop, 1), false);
     var first = line.add(ConnectionTerms.fresh(1), reply -> {});
     var second = new WeakReference<>(line.add(ConnectionTerms.fresh(1), reply -> {}));
 

@@ -92,6 +92,12 @@ class OverloadTest {
   }
 
   @Test
+  void requestsThatSpreadOverManyExecutorsShareTheirRoom() {
+    var tickets = Stream.generate(() -> admission.admit(Kind.ORDERED, 1, 32, 0, () -> {})).takeWhile(it -> it != null);
+    assertThat(tickets.count()).isEqualTo(32 * 64);
+  }
+
+  @Test
   void requestsThatWaitForALockDoNotCountButTheirNumberHasALimit() {
     var narrow = admission(1);
     for (int i = 0; i < Admission.MIN_HELD; i++) {

@@ -36,7 +36,7 @@ class Wan extends Schedule {
   static final long UNLIMITED = 0;
   private static final long DOWN_AFTER_MILLIS = 4_000;
   /** The estimates of the links have settled by then, and no peer counts as new. */
-  private static final long WARM_MILLIS = 6_000;
+  static final long WARM_MILLIS = 6_000;
   /** Within this time after a reply, all replicas have the outcome. */
   private static final long SETTLED_MILLIS = 300;
 
