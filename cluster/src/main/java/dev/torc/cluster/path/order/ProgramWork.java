@@ -41,7 +41,7 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
   /** The indexes of the reads whose keys a later one of these programs may change. */
   static BitSet readsBeforeChanges(List<ProgramWork> programs) {
     var reads = new BitSet();
-    var changed = new LinkedHashSet<Key>();
+    Set<Key> changed = new LinkedHashSet<>();
     boolean changesAnyKey = false;
     for (int i = programs.size() - 1; i >= 0; i--) {
       var work = programs.get(i);
