@@ -61,6 +61,9 @@ public final class OrderedCoordination extends Coordination {
   /** One timeout is for an executor that fails, and one for the next. */
   private static final int TIMEOUTS = 2;
 
+  /** With more keys, a request would meet one lesser anchor after the other. So it moves to its least slot at once. */
+  private static final int MANY_KEYS = 128;
+
   private final List<Key> keys;
   private final Work work;
   private final Terms terms;
@@ -494,8 +497,11 @@ public final class OrderedCoordination extends Coordination {
     if (redirected.mayBeApplied()) {
       noteSending(Request.Sending.AGAIN);
     }
-    hasLostExecutor &= course.anchor() == redirected.anchor();
-    course.follow(redirected, context);
+    int anchor = keys.size() > MANY_KEYS && !redirected.keys().isEmpty()
+        ? keys.stream().mapToInt(Key::slot).reduce(redirected.anchor(), Math::min)
+        : redirected.anchor();
+    hasLostExecutor &= course.anchor() == anchor;
+    course.follow(anchor == redirected.anchor() ? redirected : new Outcome.Redirected(redirected.keys(), anchor), context);
     isNearby = false;
     send(context);
   }
