@@ -112,7 +112,7 @@ final class Retries {
     for (var job : draft.jobs) {
       var execution = job.id();
       if (!execution.isAnswered()) {
-        var own = votes.conflicts.stream().filter(it -> execution.isAside() || job.keys().contains(it.key())).toList();
+        var own = execution.isAside() ? votes.conflicts : votes.conflictsAt(job.keys());
         execution.onBatchFailed(votes, own.isEmpty() && !votes.conflicts.isEmpty() && votes.failure.isEmpty());
         if (!answers(execution, draft, votes, context) && !waits(execution, own, votes, hasShrunk, context)) {
           atOnce.add(execution);

@@ -3,11 +3,13 @@ package dev.torc.cluster.commit.executor;
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,6 +81,11 @@ final class Votes {
   /** A node that has gone down before its question was sent gets none, and counts as having given this answer. */
   void onDown(StoreAnswer lost, Predicate<NodeId> isLive) {
     awaited.stream().filter(isLive.negate()).toList().forEach(node -> onAnswer(node, lost));
+  }
+
+  List<Conflict> conflictsAt(List<Key> keys) {
+    var wanted = new LinkedHashSet<>(keys);
+    return conflicts.stream().filter(conflict -> wanted.contains(conflict.key())).toList();
   }
 
   /** The executor is the last witness, because the holder may be the only replica that has named itself. */

@@ -501,7 +501,8 @@ public final class OrderedCoordination extends Coordination {
         ? keys.stream().mapToInt(Key::slot).reduce(redirected.anchor(), Math::min)
         : redirected.anchor();
     hasLostExecutor &= course.anchor() == anchor;
-    course.follow(anchor == redirected.anchor() ? redirected : new Outcome.Redirected(redirected.keys(), anchor), context);
+    course.follow(anchor == redirected.anchor() ? redirected : new Outcome.Redirected(redirected.keys(), anchor),
+        context);
     isNearby = false;
     send(context);
   }
