@@ -19,6 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /** A cluster of one node in this process, on ports that were free. */
@@ -108,9 +109,20 @@ public final class OneNode implements AutoCloseable {
 
   /** Returns when so many clients wait for an element. */
   public void awaitBlocked(int count) {
+    awaitThat(count + " clients wait", () -> state().clients().blocked().ask(BlockedClients::size) == count);
+  }
+
+  /** A reply waits neither for the merge of its batch, nor for the sweep that drops the elements of a deleted key. */
+  public void awaitMergesAndSweeps() {
+    var engine = state().engine();
+    awaitThat("no batch locks a key", () -> !engine.ledger().mayHaveLocks());
+    awaitThat("no sweep is due", () -> engine.firstSweptMillis() > engine.now().wallMillis());
+  }
+
+  private static void awaitThat(String description, BooleanSupplier condition) {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-    while (state().clients().blocked().ask(BlockedClients::size) != count) {
-      assertThat(System.nanoTime() - endNanos).as(count + " clients wait").isNegative();
+    while (!condition.getAsBoolean()) {
+      assertThat(System.nanoTime() - endNanos).as(description).isNegative();
       LockSupport.parkNanos(1_000_000);
     }
   }

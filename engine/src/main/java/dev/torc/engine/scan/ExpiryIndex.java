@@ -49,6 +49,7 @@ public final class ExpiryIndex {
   private long sweptMillis;
   /** The bucket with which the next sweep begins. */
   private int nextBucket;
+  private volatile long firstMillis = Long.MAX_VALUE;
   private ExpiryTimes times = new ExpiryTimes(false);
 
   private record Planned(Key key, long atMillis) {}
@@ -145,6 +146,7 @@ public final class ExpiryIndex {
     int bucket = entry[0];
     if (Arrays.compareUnsigned(entry, reached[bucket]) < 0) {
       beginAt(entry);
+      firstMillis = Math.min(firstMillis, time(entry));
     }
   }
 
@@ -153,11 +155,22 @@ public final class ExpiryIndex {
   }
 
   public boolean isDue(long wallMillis) {
-    return firstMillis() <= wallMillis;
+    return reachedMillis() <= wallMillis;
+  }
+
+  /** A sweep begins, so the entries of the sweeps before are done. */
+  public void onSweep(long wallMillis) {
+    long reachedMillis = reachedMillis();
+    firstMillis = reachedMillis > 0 ? reachedMillis : Math.min(firstMillis, wallMillis);
+  }
+
+  /** No entry that waits or is being swept is earlier. Any thread may call it. */
+  public long firstMillis() {
+    return firstMillis;
   }
 
   /** No entry is earlier. It is 0 until each bucket was read. */
-  public long firstMillis() {
+  private long reachedMillis() {
     long first = Long.MAX_VALUE;
     for (int bucket = shard; bucket < BUCKETS; bucket += shards) {
       first = Math.min(first, time(reached[bucket]));

@@ -84,7 +84,6 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final ExpiryRun sweeps;
   private Moment now = new Moment(0, 0);
   private int opening;
-  private volatile long firstSweptMillis = Long.MAX_VALUE;
   /** Those that the present steps use. */
   private Tables current;
 
@@ -270,7 +269,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   @Override
   public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
     expiry.allowDelay(!listener.isAwaited());
-    firstSweptMillis = expiry.firstMillis() > 0 ? expiry.firstMillis() : Math.min(firstSweptMillis, at.wallMillis());
+    expiry.onSweep(at.wallMillis());
     if (!at.isConfirmed() || !expiry.isDue(at.wallMillis()) || database.refusalOfAll() != null) {
       return 0;
     }
@@ -319,9 +318,9 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     slots.renewFilters();
   }
 
-  /** At the last sweep, no entry of the index of expiries was earlier. Any thread may call it. */
+  /** As {@link ExpiryIndex#firstMillis}. */
   public long firstSweptMillis() {
-    return firstSweptMillis;
+    return expiry.firstMillis();
   }
 
   @Override

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -28,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * No work for a command is quadratic in its arguments. Each row of the table that repeats arguments runs with few and
- * with five times as many. The test compares what the node's threads allocate, and their CPU time, but no real time.
+ * with five times as many. The test compares what the node's threads allocate, and their CPU time, but no real time. A
+ * measure begins and ends on a node that has merged its batches, and has dropped the elements of deleted keys.
  * {@code -Darguments.only} is a regular expression for the beginning of a form.
  */
 // .ci/long also runs: #theCostOfACommandGrowsLikeItsArguments tests.full=true
@@ -47,16 +49,27 @@ class ArgumentCostTest {
   private static int runs;
 
   private record Cost(long loopNanos, long nanos, long allocatedBytes) {
-    static Cost ofNode() {
-      var cost = new Cost(0, 0, 0);
+    private static final Cost NONE = new Cost(0, 0, 0);
+
+    /** By the ids of the threads. */
+    static Map<Long, Cost> ofThreads() {
+      node.awaitMergesAndSweeps();
+      var costs = new HashMap<Long, Cost>();
       for (var thread : THREADS.getThreadInfo(THREADS.getAllThreadIds())) {
         if (thread != null && thread.getThreadName().matches("(torc|vert\\.x)-.*")) {
           long nanos = THREADS.getThreadCpuTime(thread.getThreadId());
-          cost = cost.plus(1, new Cost(thread.getThreadName().contains("eventloop") ? nanos : 0, nanos,
+          costs.put(thread.getThreadId(), new Cost(thread.getThreadName().contains("eventloop") ? nanos : 0, nanos,
               THREADS.getThreadAllocatedBytes(thread.getThreadId())));
         }
       }
-      return cost;
+      costs.values().removeIf(ended -> ended.nanos < 0 || ended.allocatedBytes < 0);
+      return costs;
+    }
+
+    /** An idle thread may end meanwhile. Its earlier work is not subtracted. */
+    static Cost since(Map<Long, Cost> before) {
+      return ofThreads().entrySet().stream().map(it -> it.getValue().plus(-1, before.getOrDefault(it.getKey(), NONE)))
+          .reduce(NONE, (sum, next) -> sum.plus(1, next));
     }
 
     Cost plus(int times, Cost other) {
@@ -117,14 +130,14 @@ class ArgumentCostTest {
     var lines = Stream.of(form.replaceFirst("^\\?", "").split(" after ")).map(it -> expanded(it, count)).toList();
     try (var client = node.connect()) {
       lines.stream().skip(1).forEach(line -> assertThat(client.ask(line)).doesNotStartWith("-"));
-      var before = Cost.ofNode();
+      var before = Cost.ofThreads();
       client.send(lines.getFirst(), "QUIT");
       var reply = client.read();
       assertThat(reply.startsWith("-") && !form.startsWith("?")).as("%.200s", reply).isFalse();
       while (!client.read().equals("+OK")) {
         // SUBSCRIBE and its relatives confirm each name.
       }
-      return Cost.ofNode().plus(-1, before);
+      return Cost.since(before);
     }
   }
 
