@@ -203,8 +203,8 @@ final class ServerTasks implements TaskHost {
   }
 
   @Override
-  public void onRemoved(Bytes reply) {
-    interpreter.onFound(reply);
+  public boolean onRemoved(Bytes reply) {
+    return interpreter.onFound(reply);
   }
 
   @Override

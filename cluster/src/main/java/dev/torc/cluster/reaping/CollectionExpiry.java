@@ -12,15 +12,17 @@ import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
  * Has a batch delete each collection and each field that has expired in the node's own store. A replica must not do
- * that alone, because it may have missed a later expiry. The executor judges the expiry again.
+ * that alone, because it may have missed a later expiry. The executor judges the expiry again. A batch takes only a
+ * part of many fields, so that clients wait little. The first live replica then begins the next one.
  *
  * <p>
  * The first live replica begins the request. The store reports a key again every few seconds until it is gone, and then
@@ -38,10 +40,12 @@ public final class CollectionExpiry implements BackgroundTask {
 
   private final Supplier<Optional<Expired>> overdue;
   private final Function<Key, Bytes> programs;
-  private final Consumer<Bytes> results;
+  private final Predicate<Bytes> results;
   private final ToIntFunction<Key> replicasOf;
   private final long timeoutMillis;
   private final TreeSet<Key> open = new TreeSet<>();
+  /** Until when this node leaves the further parts of a hash to the first replica. Their batches would conflict. */
+  private final TreeMap<Key, Long> leftUntilMillis = new TreeMap<>();
   private boolean hasFailed;
   private boolean isAskingLedger;
   private boolean isLedgerSilent;
@@ -49,12 +53,12 @@ public final class CollectionExpiry implements BackgroundTask {
   /**
    * @param overdue the next key that the store has reported
    * @param programs a program that removes what has expired of a key
-   * @param results receives what each such program has answered
+   * @param results receives what each such program has answered, and returns whether expired fields are left
    * @param replicasOf N of a key by the policy of its prefix; 0: the ring's
    * @param timeoutMillis of a request. One that is applied later sends no event
    */
   public CollectionExpiry(Supplier<Optional<Expired>> overdue, Function<Key, Bytes> programs,
-      Consumer<Bytes> results, ToIntFunction<Key> replicasOf, long timeoutMillis) {
+      Predicate<Bytes> results, ToIntFunction<Key> replicasOf, long timeoutMillis) {
     this.timeoutMillis = timeoutMillis;
     this.results = results;
     this.overdue = overdue;
@@ -67,18 +71,23 @@ public final class CollectionExpiry implements BackgroundTask {
     if ((hasFailed || isLedgerSilent) && !isAskingLedger) {
       askLedger(context);
     }
+    leftUntilMillis.values().removeIf(millis -> millis <= context.now().steadyMillis());
     while (open.size() < MOST_OPEN) {
       var next = overdue.get();
       if (next.isEmpty()) {
         return;
       }
       var key = next.get().key();
-      if (isDueHere(next.get(), context) && open.add(key)) {
-        var request = new Request.Ordered(List.of(key), programs.apply(key),
-            ChosenLevels.MAJORITY, timeoutMillis, false, false);
-        context.begin(request, (outcome, later) -> onEnded(key, outcome, later));
+      if (isDueHere(next.get(), context) && !leftUntilMillis.containsKey(key) && open.add(key)) {
+        begin(key, context);
       }
     }
+  }
+
+  private void begin(Key key, TaskContext context) {
+    var request = new Request.Ordered(List.of(key), programs.apply(key), ChosenLevels.MAJORITY, timeoutMillis, false,
+        false);
+    context.begin(request, (outcome, later) -> onEnded(key, outcome, later));
   }
 
   private void askLedger(TaskContext context) {
@@ -92,13 +101,21 @@ public final class CollectionExpiry implements BackgroundTask {
 
   /** After a failure the next request waits for a tick. */
   private void onEnded(Key key, Outcome outcome, TaskContext context) {
-    open.remove(key);
-    if (outcome instanceof Outcome.Executed executed) {
-      results.accept(executed.reply());
-      onTick(context);
-    } else {
+    if (!(outcome instanceof Outcome.Executed executed)) {
+      open.remove(key);
       hasFailed = true;
+      return;
     }
+    boolean hasRest = results.test(executed.reply());
+    if (hasRest && isDueHere(new Expired(key, context.now().wallMillis()), context)) {
+      begin(key, context);
+      return;
+    }
+    if (hasRest) {
+      leftUntilMillis.put(key, context.now().steadyMillis() + PATIENCE_MILLIS);
+    }
+    open.remove(key);
+    onTick(context);
   }
 
   private boolean isDueHere(Expired expired, TaskContext context) {

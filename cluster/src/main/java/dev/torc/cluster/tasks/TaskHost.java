@@ -66,7 +66,8 @@ public interface TaskHost {
   /** Returns the program that removes what has expired of the key. {@link #onRemoved} gets its reply. */
   Bytes beginRemoval(Key key);
 
-  void onRemoved(Bytes reply);
+  /** Returns whether the program has left expired fields. */
+  boolean onRemoved(Bytes reply);
 
   void onCompared(PairRound round);
 

@@ -34,6 +34,7 @@ class CollectionExpiryTest {
 
   private final ArrayDeque<Expired> overdue = new ArrayDeque<>();
   private final List<Bytes> results = new ArrayList<>();
+  private int parts = 1;
 
   @Test
   void theFirstReplicaBeginsABatchAndPassesOnItsResult() {
@@ -45,6 +46,32 @@ class CollectionExpiryTest {
     assertThat(begun(node, 0, 1)).as("a key has one open request").isEmpty();
     node.onOutcome(begun.getFirst().ticket(), executed(), NOW);
     assertThat(results).containsExactly(Bytes.of("events"));
+  }
+
+  @Test
+  void aRequestThatLeavesExpiredFieldsIsFollowedByAnotherOne() {
+    parts = 2;
+    var node = node(0);
+    var first = begun(node, 0, 1).getFirst();
+    var second = (Effect.Begin) node.onOutcome(first.ticket(), executed(), NOW).getFirst();
+
+    assertThat(second.request()).isEqualTo(first.request());
+    assertThat(begun(node, 0, 1)).as("a key has one open request").isEmpty();
+    assertThat(node.onOutcome(second.ticket(), executed(), NOW)).isEmpty();
+  }
+
+  @Test
+  void anotherReplicaLeavesTheFurtherPartsToTheFirstOne() {
+    parts = 2;
+    var node = node(1);
+    var first = begun(node, CollectionExpiry.PATIENCE_MILLIS, 1).getFirst();
+
+    assertThat(node.onOutcome(first.ticket(), executed(), NOW)).isEmpty();
+    assertThat(begun(node, CollectionExpiry.PATIENCE_MILLIS, 1)).isEmpty();
+
+    overdue.add(new Expired(key(0), 0));
+    assertThat(node.onTick(new Moment(NOW.steadyMillis() + CollectionExpiry.PATIENCE_MILLIS, NOW.wallMillis())))
+        .hasSize(1);
   }
 
   @Test
@@ -103,7 +130,8 @@ class CollectionExpiryTest {
   }
 
   private Upkeep node(int place) {
-    var task = new CollectionExpiry(() -> Optional.ofNullable(overdue.poll()), Key::bytes, results::add, key -> 0,
+    var task = new CollectionExpiry(() -> Optional.ofNullable(overdue.poll()), Key::bytes,
+        reply -> results.add(reply) && results.size() < parts, key -> 0,
         TIMEOUT_MILLIS);
     var node = new Upkeep(OWNERS.get(place), new HybridClock(0, 5_000), new SplittableRandom(1), List.of(task));
     node.onRing(RING, NOW);

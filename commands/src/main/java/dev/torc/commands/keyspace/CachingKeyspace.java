@@ -257,8 +257,13 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
-  public List<Bytes> expired(KeyName key, long nowMillis) {
-    return inner.expired(key, nowMillis);
+  public List<Bytes> expired(KeyName key, long nowMillis, int maxCount) {
+    return inner.expired(key, nowMillis, maxCount);
+  }
+
+  @Override
+  public boolean mayHaveSiblings(KeyName key) {
+    return inner.mayHaveSiblings(key);
   }
 
   @Override

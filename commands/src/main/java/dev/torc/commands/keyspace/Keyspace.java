@@ -261,11 +261,20 @@ public interface Keyspace {
   /** Passes on the items of a list that have a value. The others are not read. The consumer does not write. */
   void search(KeyName key, Search search, Consumer<KeyElement> found);
 
-  /** The names of the fields of a hash that expire at this time or earlier, as many as one command deletes. */
-  List<Bytes> expired(KeyName key, long nowMillis);
+  /**
+   * The names of the fields of a hash that expire at this time or earlier.
+   *
+   * @param maxCount it returns fewer if the names are long
+   */
+  List<Bytes> expired(KeyName key, long nowMillis, int maxCount);
 
-  /** The number of all such fields. */
+  /** The number of all such fields. It does not read them. */
   int countExpired(KeyName key, long nowMillis);
+
+  /** Whether an element may have concurrent values. The removal of an expired one then uncovers a live one. */
+  default boolean mayHaveSiblings(KeyName key) {
+    return false;
+  }
 
   /** A name for a new item of a list, between those of two neighbours. */
   Bytes nameBetween(KeyName key, Bytes left, Bytes right);

@@ -50,7 +50,7 @@ public record Program(RespVersion version, int database, Optional<Bytes> user, W
   /** If a watched key has changed, no step runs. */
   public record Transaction(List<Watched> watched, List<Step> steps) implements Work {}
 
-  /** Removes the key if it has expired, and else its expired fields. */
+  /** Removes the key if it has expired, and else expired fields. The result has a rest if more are left. */
   public record Find(Bytes key) implements Work {}
 
   /** @param fingerprint from the result of {@link Watch} */

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * @param reply in RESP
  * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch has,
  *   or more room than its spool. The reply is then an error
- * @param rest of a single command that has done a part
+ * @param rest of a single command or a {@link Program.Find} that has done a part
  * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
  *   blocking command
  * @param fingerprints of the keys of WATCH, in their order. For an XREAD that waits, the state of a key is an id

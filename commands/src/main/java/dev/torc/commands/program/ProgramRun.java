@@ -173,7 +173,8 @@ final class ProgramRun {
       }
       case Program.Find find -> {
         var run = new CommandRun(keyspace, input(false), interpreter.limits());
-        boolean exists = run.find(run.key(find.key())).isPresent();
+        boolean exists = run.removeExpired(run.key(find.key()));
+        rest = run.rest();
         keep(run.events(), false);
         answer(RespValue.integer(exists ? 1 : 0));
       }

@@ -25,6 +25,11 @@ public final class CommandRun {
   private static final int EACH_BYTES = 128;
   /** After a command has removed so many bytes of expired fields, it leaves those of further hashes to later ones. */
   private static final long ENOUGH_EXPIRED_BYTES = 1 << 20;
+  /** If more fields of a hash have expired, a command only hides them. {@link #removeExpired} takes them in parts. */
+  private static final int FEW_EXPIRED = 1_000;
+  /** A part is at least this fraction of the expired fields, so that the removal keeps up with any writer. */
+  private static final int EXPIRED_PARTS = 100;
+  private static final int MAX_EXPIRED = 50_000;
 
   private final Keyspace keyspace;
   private final CommandInput input;
@@ -77,21 +82,44 @@ public final class CommandRun {
     return root.filter(it -> it.type() != ValueType.HASH || outlivesItsFields(key));
   }
 
+  /** A hidden field would also hide its live sibling, so such a hash loses its expired fields at once. */
   private boolean outlivesItsFields(KeyName hash) {
-    var expired = keyspace.expired(hash, input.nowMillis());
-    if (expired.isEmpty()) {
+    int expired = keyspace.countExpired(hash, input.nowMillis());
+    if (expired == 0) {
       return true;
     }
     var fields = new OpenCollection(this, hash, ValueType.HASH, true);
-    boolean removes = expiredBytes < ENOUGH_EXPIRED_BYTES;
-    if (removes) {
-      expiredBytes += expired.stream().mapToLong(name -> EACH_BYTES + name.size()).sum();
-      expired.stream().filter(name -> keyspace.element(hash, name).isPresent()).forEach(fields::removeFound);
-    }
-    if (removes || fields.isEmpty()) {
+    if (expiredBytes < ENOUGH_EXPIRED_BYTES && (expired <= FEW_EXPIRED || keyspace.mayHaveSiblings(hash))) {
+      removeFields(fields, Math.min(expired, MAX_EXPIRED));
+    } else if (fields.count() == 0) {
       fields.onChanged("hexpired");
     }
     return fields.exists();
+  }
+
+  /**
+   * As {@link #find}, but it also removes a part of many expired fields, and {@linkplain #rest leaves} the others.
+   * Returns whether the key exists.
+   */
+  public boolean removeExpired(KeyName key) {
+    var root = find(key);
+    if (root.isPresent() && root.get().type() == ValueType.HASH) {
+      int expired = keyspace.countExpired(key, input.nowMillis());
+      if (expired > 0 && expiredBytes == 0) {
+        removeFields(new OpenCollection(this, key, ValueType.HASH, true),
+            Math.clamp(expired / EXPIRED_PARTS, FEW_EXPIRED, MAX_EXPIRED));
+      }
+      int left = keyspace.countExpired(key, input.nowMillis());
+      rest = left == 0 ? Optional.empty() : Optional.of(new Rest(expired - left, Optional.empty()));
+    }
+    return root.isPresent();
+  }
+
+  private void removeFields(OpenCollection hash, int maxCount) {
+    var expired = keyspace.expired(hash.key(), input.nowMillis(), maxCount);
+    expiredBytes += expired.stream().mapToLong(name -> EACH_BYTES + name.size()).sum();
+    expired.stream().filter(name -> keyspace.element(hash.key(), name).isPresent()).forEach(hash::removeFound);
+    hash.onChanged("hexpired");
   }
 
   /** As {@link #find}, where Redis sends the event {@code keymiss}. */

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /**
  * One collection during a command. A key that does not exist is an empty collection. The first element creates the key,
- * and {@link #onChanged} deletes it after the last one. It hides the expired fields that the command could not delete.
+ * and {@link #onChanged} deletes it after the last one. It hides the expired fields that the command does not delete.
  */
 public final class OpenCollection {
   /**
@@ -101,14 +101,6 @@ public final class OpenCollection {
       return 0;
     }
     return keyspace.count(key) - (type == ValueType.HASH ? keyspace.countExpired(key, run.input().nowMillis()) : 0);
-  }
-
-  /** One live field saves the count of very many expired ones. */
-  boolean isEmpty() {
-    if (exists && type == ValueType.HASH && !keyspace.expired(key, run.input().nowMillis()).isEmpty()) {
-      return elements(0, PAGE).items().isEmpty() && count() == 0;
-    }
-    return !exists || keyspace.count(key) == 0;
   }
 
   private boolean isLive(KeyElement element) {
@@ -247,7 +239,7 @@ public final class OpenCollection {
   /** Sends the event, and deletes the key if it has no elements. If most of them are removed, it purges the key. */
   public void onChanged(String event) {
     emit(event);
-    if (isEmpty()) {
+    if (count() == 0) {
       keyspace.remove(key);
       exists = false;
       run.emit("del", key);
@@ -293,7 +285,7 @@ public final class OpenCollection {
   /** A page of HSCAN and its relatives. As in Redis, a small collection of short strings is on the first one. */
   public Keyspace.Page<KeyElement> scan(long cursor, long count) {
     var first = pageThatFits(cursor, (int) Math.min(count, PAGE));
-    if (cursor != 0 || count() > SMALL) {
+    if (cursor != 0 || (exists && keyspace.count(key) > SMALL)) {
       return first;
     }
     var all = new ArrayList<>(first.items());

@@ -170,7 +170,7 @@ public final class MemoryKeyspace implements Keyspace {
   private boolean isLive(KeyName key, long nowMillis) {
     var root = stored(key).root;
     return (root.expiresAtMillis() == Root.NEVER || root.expiresAtMillis() > nowMillis)
-        && (root.type() != ValueType.HASH || expired(key, nowMillis).size() < count(key));
+        && (root.type() != ValueType.HASH || countExpired(key, nowMillis) < count(key));
   }
 
   @Override
@@ -243,9 +243,9 @@ public final class MemoryKeyspace implements Keyspace {
   }
 
   @Override
-  public List<Bytes> expired(KeyName key, long nowMillis) {
+  public List<Bytes> expired(KeyName key, long nowMillis, int maxCount) {
     return stored(key).byExpiry.headSet(SortPosition.behind(BigEndian.of(nowMillis))).stream().map(SortPosition::name)
-        .limit(maxExpired).toList();
+        .limit(Math.min(maxCount, maxExpired)).toList();
   }
 
   @Override

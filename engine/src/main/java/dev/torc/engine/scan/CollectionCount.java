@@ -11,6 +11,7 @@ import dev.torc.cluster.version.Purge;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
@@ -91,6 +92,8 @@ final class CollectionCount {
 
   /** Null until a read passes many deleted entries. */
   private Holes holes;
+  /** Null until a read passes fields that expire. */
+  private ExpiryMarks marks;
   /** Whether it has followed only a part of a trimming. */
   private boolean isBehind;
 
@@ -277,6 +280,17 @@ final class CollectionCount {
     holes.onPassed(span, deletedEntries);
   }
 
+  ExpiryMarks makeMarks() {
+    marks = marks == null ? new ExpiryMarks() : marks;
+    return marks;
+  }
+
+  /** No live field is before this place in the order of expiry. */
+  Bytes firstExpiring() {
+    var time = BigEndian.of(nextExpiryMillis);
+    return marks != null && marks.first().compareTo(time) > 0 ? marks.first() : time;
+  }
+
   Bytes first() {
     return first;
   }
@@ -298,7 +312,7 @@ final class CollectionCount {
   /** Without the positions. */
   long memoryBytes() {
     return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count)
-        + (holes == null ? 0 : holes.memoryBytes());
+        + (holes == null ? 0 : holes.memoryBytes()) + (marks == null ? 0 : marks.memoryBytes());
   }
 
   /**
@@ -413,6 +427,8 @@ final class CollectionCount {
     long expiry = Summary.expiry(now, deleted);
     isExpiryLoose |= expiryBefore == nextExpiryMillis && expiry > expiryBefore;
     nextExpiryMillis = Math.min(nextExpiryMillis, expiry);
+    mark(id, expiryBefore, -1);
+    mark(id, expiry, 1);
     var orderBefore = order(id, before);
     var order = order(id, now);
     if (order != null && !order.equals(orderBefore)) {
@@ -420,6 +436,12 @@ final class CollectionCount {
     }
     if (orderBefore != null && !orderBefore.equals(order)) {
       remove(orderBefore);
+    }
+  }
+
+  private void mark(Bytes id, long expiryMillis, int fields) {
+    if (marks != null && expiryMillis != Summary.NO_EXPIRY) {
+      marks.add(Selected.Range.orderOfField(expiryMillis, Element.name(id)), fields);
     }
   }
 
@@ -464,6 +486,7 @@ final class CollectionCount {
     left = 0;
     positions = null;
     holes = null;
+    marks = null;
     orders = new ArrayList<>();
     orderBytes = 0;
   }
@@ -491,7 +514,7 @@ final class CollectionCount {
     return elements <= MOST_STORED && bytes <= MOST_STORED_BYTES;
   }
 
-  private static Bytes floor(Bytes order) {
+  static Bytes floor(Bytes order) {
     return order.size() <= BOUND_BYTES ? order : order.slice(0, BOUND_BYTES);
   }
 

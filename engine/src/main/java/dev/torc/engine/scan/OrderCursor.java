@@ -7,7 +7,6 @@ import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.RowRange;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.TableCursor;
-import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
@@ -93,9 +92,8 @@ abstract class OrderCursor implements AutoCloseable {
   /** The orders of the fields that expire. */
   static OrderCursor ofExpiring(CollectionCount count, Bytes from, Bytes to, boolean isReversed, Budget budget,
       RecordReader reader) {
-    long nextMillis = count.summary().nextExpiryMillis();
-    var first = BigEndian.of(nextMillis);
-    return nextMillis == Summary.NO_EXPIRY
+    var first = count.firstExpiring();
+    return count.summary().nextExpiryMillis() == Summary.NO_EXPIRY
         ? new InMemory(List.of())
         : inIndex(count, OrderIndex.EXPIRING, from.compareTo(first) < 0 ? first : from, to, isReversed, budget, reader);
   }

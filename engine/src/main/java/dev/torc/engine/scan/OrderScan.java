@@ -17,7 +17,7 @@ import org.rocksdb.RocksDBException;
 
 /**
  * Reads a range of one collection with one iterator: elements in the order of the index, or fields in the order of
- * their expiry. It skips and counts by {@link Ranks}. It looks at a limited number of entries. So a page may be short
+ * their expiry. It skips and counts by {@link Ranks}, and counts expired fields by {@link ExpiryMarks}. It looks at a limited number of entries. So a page may be short
  * or empty without being the last one.
  */
 final class OrderScan {
@@ -55,7 +55,7 @@ final class OrderScan {
   }
 
   /**
-   * The survey is not counted if the positions need further steps.
+   * The survey is not counted if the positions or the marks need further steps.
    *
    * @param sum of all elements that are not apart
    */
@@ -70,6 +70,9 @@ final class OrderScan {
 
   /** Returns where the next page begins. */
   private Optional<Bytes> scan() throws RocksDBException {
+    if (range.countsExpired() && count.isComplete()) {
+      return countExpired(count.makeMarks());
+    }
     if (isOfFields() || !count.isComplete() || count.orders() != null || (to != null && from.compareTo(to) >= 0)) {
       return walk(LOOKS);
     }
@@ -82,6 +85,33 @@ final class OrderScan {
     }
     long jumped = range.skipped() - apart.size();
     return jumped <= (hasPositions ? Positions.SIZE : SHORT_WALK) || jump(jumped) ? walk(LOOKS) : Optional.empty();
+  }
+
+  /** Passes only the fields between the end of the range and that of an earlier count. */
+  private Optional<Bytes> countExpired(ExpiryMarks marks) throws RocksDBException {
+    if (to.compareTo(marks.countedTo()) < 0) {
+      return countBackFrom(marks);
+    }
+    from = marks.countedTo();
+    passed = marks.counted();
+    var next = walk(LOOKS);
+    marks.onCounted(next.orElse(to), passed);
+    if (next.isPresent()) {
+      throw new Ranks.Unfinished();
+    }
+    return next;
+  }
+
+  /** The mark stays, or executors with different clocks would take turns to move it. */
+  private Optional<Bytes> countBackFrom(ExpiryMarks marks) throws RocksDBException {
+    var later = new OrderScan(count,
+        new Selected.Range(range.type(), range.to(), Optional.of(marks.countedTo()), false, 0, 0, List.of()), apart,
+        reader);
+    if (later.walk(LOOKS).isPresent()) {
+      return walk(LOOKS);
+    }
+    passed = marks.counted() - later.passed;
+    return Optional.empty();
   }
 
   private void passAll(Ranks ranks) throws RocksDBException {
@@ -140,12 +170,15 @@ final class OrderScan {
       return;
     }
     var reached = outermost != null ? outermost : next.orElse(to);
-    var first = isOfFields() ? BigEndian.of(count.summary().nextExpiryMillis()) : count.first();
+    var first = isOfFields() ? count.firstExpiring() : count.first();
     if (from.compareTo(first) > 0 || reached != null && reached.compareTo(first) <= 0) {
       return;
     }
-    if (isOfFields() && (reached == null || reached.size() >= Long.BYTES && reached.at(0) >= 0)) {
-      count.onNextExpiry(reached == null ? Summary.NO_EXPIRY : BigEndian.read(reached.slice(0, Long.BYTES)));
+    if (isOfFields() && reached == null) {
+      count.onNextExpiry(Summary.NO_EXPIRY);
+    } else if (isOfFields() && reached.size() >= Long.BYTES && reached.at(0) >= 0) {
+      count.onNextExpiry(BigEndian.read(reached.slice(0, Long.BYTES)));
+      count.makeMarks().onFirst(reached);
     } else if (!isOfFields() && reached != null) {
       count.onFirst(reached);
     }

@@ -11,11 +11,11 @@ import org.rocksdb.RocksDBException;
  * the first questions after a restart read the index once, in as many steps as that takes.
  */
 final class Ranks {
-  /** The step has used up its looks. Its cuts stay, so the same question gets further in the next step. */
+  /** The step has used up its looks. Its cuts or marks stay, so the same question gets further in the next step. */
   static final class Unfinished extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private Unfinished() {
+    Unfinished() {
       super(null, null, false, false);
     }
   }

@@ -80,6 +80,8 @@ final class Bench implements AutoCloseable {
   private long records;
   private long longestCallSteps;
   private String reply = "";
+  private boolean hasRest;
+  private long fetchMillis;
 
   /** Only {@link #kill} and {@link #compactWaste} write table files. So each run counts the same. */
   Bench(Path directory) throws RocksDBException {
@@ -136,6 +138,16 @@ final class Bench implements AutoCloseable {
     return reply;
   }
 
+  /** Whether the last program has done only a part. */
+  boolean hasRest() {
+    return hasRest;
+  }
+
+  /** So much time passes before each run that follows a fetch. */
+  void delayFetches(long millis) {
+    fetchMillis = millis;
+  }
+
   /** The steps of the longest call into the store during the last {@link #cost}. Other keys wait for such a call. */
   long longestCallSteps() {
     return longestCallSteps;
@@ -188,10 +200,13 @@ final class Bench implements AutoCloseable {
       var needs = Need.together(group.needs());
       int aboveBytes = Need.threshold(needs, job.fetched().bytes());
       needs.forEach(need -> fetch((Need.Look) need, aboveBytes, job.fetched()));
+      pass(fetchMillis);
       group = round(job, way);
     }
     assertThat(group.counts()).as("whether the run counts").isTrue();
-    reply = ProgramResult.decode(group.jobs().getFirst().reply()).getFirst().reply().text();
+    var result = ProgramResult.decode(group.jobs().getFirst().reply()).getFirst();
+    reply = result.reply().text();
+    hasRest = result.rest().isPresent();
     assertThat(reply).doesNotStartWith("-").doesNotContain("\r\n-ERR");
     for (var key : group.keys()) {
       count(key.writes());

@@ -84,7 +84,7 @@ final class Bounds {
           + "!PERSIST whole",
       "such a string, at its first change",
       "!SETBIT whole 0 1; !SETRANGE whole $ v; !APPEND whole v; !BITFIELD whole INCRBY u4 $ 1",
-      "the fields that have just expired, once", "!HGET old stays; !HSET old new v",
+      "the fields that have just expired, once", "!HGET old stays; !HSET stale new v",
       "the consumer's pending entries", "!XGROUP DELCONSUMER x g busy",
       "the group's consumers", "XINFO CONSUMERS team g; XPENDING team g");
 

@@ -60,10 +60,11 @@ final class Keys {
     fill("XGROUP CREATE crowd # 0 MKSTREAM; XGROUP CREATECONSUMER crowd " + FIRST + " ~#", FIRST, end);
     fill("XGROUP CREATE team g 0 MKSTREAM", FIRST, FIRST + 1);
     fill("XGROUP CREATECONSUMER team g ~#; HSETEX old PX 5 FIELDS 1 ~# v", FIRST, end);
+    fill("HSETEX stale PX 5 FIELDS 1 ~# v", FIRST, end);
     var value = "x".repeat(STRING_BYTES_OF_AN_ELEMENT * size);
     commit(Stream.concat(lines("""
         SET a 1; SADD few ~500020 ~500021; HSET old stays v; XADD x 900000 f v; XREADGROUP GROUP g calm STREAMS x >
-        SETBIT sparse 9 1; SETBIT sparse 40000 1"""),
+        SETBIT sparse 9 1; SETBIT sparse 40000 1; HSET stale stays v"""),
         Stream.of("SETBIT sparse " + 8_192 * size + " 1", "SET whole " + value + " EX 9999", "APPEND bits " + value)));
     bench.pass(10);
   }

@@ -46,10 +46,6 @@ import java.util.stream.Stream;
 final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int LEAST_PAGE = 16;
 
-  /** One command deletes no more expired fields. The rest is hidden until later commands delete it. */
-  private static final int MAX_EXPIRED = 50_000;
-  private static final long MAX_EXPIRED_BYTES = 8 << 20;
-
   // A program moves aside if it works more, or if one step with its keys and writes would hold up a replica.
   private static final long SHORT_WORK = 32_000;
   private static final int SHORT_KEYS = 2_000;
@@ -550,47 +546,31 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   @Override
-  public List<Bytes> expired(KeyName key, long atMillis) {
-    var names = new ArrayList<Bytes>();
-    long[] bytes = {0};
-    passExpired(key, atMillis, name -> {
-      bytes[0] += name.size();
-      return (names.isEmpty() || bytes[0] <= MAX_EXPIRED_BYTES) && names.add(name) && names.size() < MAX_EXPIRED;
-    });
-    return names;
+  public List<Bytes> expired(KeyName key, long atMillis, int maxCount) {
+    return expiredFields(key, atMillis).map(fields -> fields.names(maxCount)).orElse(List.of());
   }
 
   @Override
   public int countExpired(KeyName key, long atMillis) {
-    return passExpired(key, atMillis, name -> true);
+    return expiredFields(key, atMillis).map(ExpiredFields::count).orElse(0);
   }
 
-  /** Returns how many names were taken. The merged path deletes nothing for its expiry, and hides such fields. */
-  private int passExpired(KeyName key, long atMillis, Predicate<Bytes> takes) {
+  /** The merged path deletes nothing for its expiry, and hides such fields. */
+  private Optional<ExpiredFields> expiredFields(KeyName key, long atMillis) {
     var state = state(key);
     if (state.summary().nextExpiryMillis() > atMillis || state.copy.origin == KeyCopy.Origin.MERGED) {
-      return 0;
+      return Optional.empty();
     }
-    var changes = state.layer().changes;
-    int taken = (int) changes.values().stream().flatMap(change -> change.now().stream())
-        .filter(it -> it.expiresAtMillis() != Root.NEVER && it.expiresAtMillis() <= atMillis).map(KeyElement::name)
-        .takeWhile(takes).count();
-    Optional<Selected> next = state.isCleared() || state.copy.summary().nextExpiryMillis() > atMillis
-        ? Optional.empty()
-        : Optional.of(
-            new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, LEAST_PAGE, List.of()));
-    while (next.isPresent()) {
-      var seen = part(state, next.get());
-      for (var field : seen.survey().listed()) {
-        boolean isStored = !changes.containsKey(field.id());
-        if (Summary.expiry(field.record(), state.copy.deleted) > atMillis || (isStored && !takes.test(field.name()))) {
-          return taken;
-        }
-        taken += isStored ? 1 : 0;
-      }
-      next = Need.Look.after(next.get(), seen);
+    var layer = state.layer();
+    if (layer.expired == null || layer.expired.atMillis != atMillis) {
+      layer.expired = new ExpiredFields(state, atMillis, selected -> part(state, selected));
     }
-    return taken;
+    return Optional.of(layer.expired);
+  }
+
+  @Override
+  public boolean mayHaveSiblings(KeyName key) {
+    return state(key).hasPlainWrite();
   }
 
   @Override

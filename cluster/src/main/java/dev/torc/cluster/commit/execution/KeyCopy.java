@@ -72,6 +72,7 @@ final class KeyCopy {
   private Sorted sorted;
   /** For each page that continues a fetched range: how many pages of that range were fetched before. */
   private final Map<Selected, Integer> continued = new LinkedHashMap<>(0);
+  private Optional<Selected.Range> countOfExpired = Optional.empty();
   private int pagesByPlace;
   private boolean hasLaterPart;
   private long live;
@@ -127,6 +128,9 @@ final class KeyCopy {
       some.ids().forEach(id -> learn(id, seen.record().element(id)));
     } else {
       pages.put(selected, seen);
+      if (selected instanceof Selected.Range range && range.countsExpired()) {
+        countOfExpired = Optional.of(range);
+      }
       if (selected instanceof Selected.Page) {
         pagesByPlace++;
       } else if (origin != Origin.LOCAL) {
@@ -145,6 +149,11 @@ final class KeyCopy {
     } else {
       add(look.selected(), seen);
     }
+  }
+
+  /** The last count of expired fields that was read. */
+  Optional<Selected.Range> countOfExpired() {
+    return countOfExpired;
   }
 
   /** The whole record of the key or an element; empty if it must be fetched. */

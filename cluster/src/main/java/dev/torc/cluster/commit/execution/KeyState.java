@@ -79,6 +79,8 @@ final class KeyState {
     private PlaceIndex<KeyElement> byPlace;
     /** Null until a rank needs them. */
     private WrittenOrders byRank;
+    /** Of a hash; null until a field may have expired. */
+    ExpiredFields expired;
     /** Of a stream: the copy's entries before this position are trimmed. */
     SortPosition floor = SortPosition.FIRST;
     /** How many elements of the copy are removed. */
@@ -119,6 +121,9 @@ final class KeyState {
       }
       if (byRank != null) {
         byRank.set(id, before, change);
+      }
+      if (expired != null) {
+        expired.set(before, change);
       }
       removed += (change != null && change.removes() ? 1 : 0) - (before != null && before.removes() ? 1 : 0);
       if (isOrdered && before != null) {
@@ -603,6 +608,12 @@ final class KeyState {
         && (copy.type == ValueType.LIST || copy.type == ValueType.SET || copy.type == ValueType.SORTED_SET);
   }
 
+  /** Whether the elements of the copy count, and a plain write is among them. */
+  boolean hasPlainWrite() {
+    return !isCleared()
+        && !Purge.hasDeleted(Purge.of(collection().collection(), firstHlc).deleted(), copy.root.written());
+  }
+
   /** The earlier removals that make a purge worth its cost. After a failed one, only a large trim tries again. */
   int removedForPurge() {
     return hasFailedPurge ? 0 : layer().removed;
@@ -617,9 +628,7 @@ final class KeyState {
   boolean purge(Iterator<KeyElement> kept, Function<Bytes, StoredRecord> copied, long maxBytes) {
     var content = collection();
     var state = Purge.of(content.collection(), firstHlc);
-    var staying = Purge.hasDeleted(state.deleted(), copy.root.written())
-        ? staying(kept, copied, state.deleted(), head.bytes + maxBytes)
-        : null;
+    var staying = hasPlainWrite() ? null : staying(kept, copied, state.deleted(), head.bytes + maxBytes);
     if (staying == null) {
       hasFailedPurge = true;
       return false;

@@ -141,6 +141,17 @@ public sealed interface Selected {
       return type == ValueType.HASH && !isByPlace;
     }
 
+    /** How many fields of a hash expire at this time or earlier. */
+    public static Range countOfExpired(long atMillis) {
+      return new Range(ValueType.HASH, Optional.empty(), Optional.of(BigEndian.of(atMillis + 1)), false, 0, 0,
+          List.of());
+    }
+
+    /** Whether it is a {@link #countOfExpired}. */
+    public boolean countsExpired() {
+      return isOfExpiries() && limit == 0 && from.isEmpty() && to.isPresent() && !isReversed && apart.isEmpty();
+    }
+
     /** How many elements a collection has. */
     public static Range count(ValueType type) {
       return new Range(type, Optional.empty(), Optional.empty(), false, 0, 0, List.of());

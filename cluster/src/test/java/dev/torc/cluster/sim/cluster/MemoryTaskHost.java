@@ -18,6 +18,7 @@ import dev.torc.cluster.tasks.NodeTasks;
 import dev.torc.cluster.tasks.TaskConfig;
 import dev.torc.cluster.tasks.TaskHost;
 import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -102,7 +103,9 @@ public abstract class MemoryTaskHost implements TaskHost, ExpiryListener {
   public void onNoEarlyTombstones() {}
 
   @Override
-  public void onRemoved(Bytes reply) {}
+  public boolean onRemoved(Bytes reply) {
+    return ProgramResult.decode(reply).stream().anyMatch(result -> result.rest().isPresent());
+  }
 
   @Override
   public void onCompared(PairRound round) {}

@@ -96,9 +96,11 @@ public final class NodeInterpreter implements Interpreter {
     return ProgramRequest.finding(new KeyName(key.database(), key.bytes()), node.view().policies().events()).encoded();
   }
 
-  /** Sends the events of such a program, after its commit. */
-  public void onFound(Bytes reply) {
-    ProgramResult.decode(reply).forEach(result -> result.events().forEach(node.notifications()::send));
+  /** Sends the events of such a program, after its commit. Returns whether it has left expired fields. */
+  public boolean onFound(Bytes reply) {
+    var results = ProgramResult.decode(reply);
+    results.forEach(result -> result.events().forEach(node.notifications()::send));
+    return results.stream().anyMatch(result -> result.rest().isPresent());
   }
 
   @Override
