@@ -90,6 +90,9 @@ final class CollectionCount {
   /** Null until a read skips or counts many elements. */
   private Positions positions;
 
+  /** Null until a read searches a long list. */
+  private ValueFilters filters;
+
   /** Null until a read passes many deleted entries. */
   private Holes holes;
   /** Null until a read passes fields that expire. */
@@ -266,6 +269,23 @@ final class CollectionCount {
     positions = null;
   }
 
+  ValueFilters makeFilters() {
+    filters = filters == null || filters.isScattered(count) ? new ValueFilters() : filters;
+    return filters;
+  }
+
+  /** False if there were none. */
+  boolean dropFilters() {
+    boolean hadFilters = filters != null;
+    filters = null;
+    return hadFilters;
+  }
+
+  /** The memory of the positions and the filters. */
+  long positionBytes() {
+    return (positions == null ? 0 : positions.memoryBytes()) + (filters == null ? 0 : filters.memoryBytes());
+  }
+
   boolean hasOvergrownSegments() {
     return positions != null && isComplete() && positions.hasOvergrown();
   }
@@ -309,7 +329,7 @@ final class CollectionCount {
     return isComplete() && isExpiryLoose;
   }
 
-  /** Without the positions. */
+  /** Without {@link #positionBytes}. */
   long memoryBytes() {
     return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count)
         + (holes == null ? 0 : holes.memoryBytes()) + (marks == null ? 0 : marks.memoryBytes());
@@ -431,6 +451,12 @@ final class CollectionCount {
     mark(id, expiry, 1);
     var orderBefore = order(id, before);
     var order = order(id, now);
+    if (filters != null && order != null) {
+      filters.onWritten(order, orderBefore == null ? 1 : 0,
+          new Element(id, now).live(deleted, 0).orElseThrow().content().payload());
+    } else if (filters != null && orderBefore != null) {
+      filters.onWritten(orderBefore, -1, null);
+    }
     if (order != null && !order.equals(orderBefore)) {
       add(order);
     }
@@ -485,6 +511,7 @@ final class CollectionCount {
     end = null;
     left = 0;
     positions = null;
+    filters = null;
     holes = null;
     marks = null;
     orders = new ArrayList<>();

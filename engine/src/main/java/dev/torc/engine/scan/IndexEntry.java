@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * What an entry of the {@link OrderIndex} says of its element, so that a walk need not read the record.
@@ -77,13 +78,12 @@ final class IndexEntry {
     return kind(entry) == WHOLE ? recordOf(readDot(entry), value(entry)) : null;
   }
 
-  /** False only if the element's value has another hash. */
-  static boolean mayHave(byte[] entry, long valueHash) {
+  /** Empty if the record must be read. */
+  static OptionalLong valueHash(byte[] entry) {
     return switch (kind(entry)) {
-      case WHOLE -> entry.length - HEAD_BYTES == Selected.Range.sizeOf(valueHash)
-          && Selected.Range.hashOf(value(entry)) == valueHash;
-      case HASHED, PUBLISHED_HASHED -> BigEndian.read(Bytes.of(entry), HEAD_BYTES) == valueHash;
-      default -> true;
+      case WHOLE -> OptionalLong.of(Selected.Range.hashOf(value(entry)));
+      case HASHED, PUBLISHED_HASHED -> OptionalLong.of(BigEndian.read(Bytes.of(entry), HEAD_BYTES));
+      default -> OptionalLong.empty();
     };
   }
 

@@ -13,12 +13,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.rocksdb.RocksDBException;
 
 /**
  * Reads a range of one collection with one iterator: elements in the order of the index, or fields in the order of
- * their expiry. It skips and counts by {@link Ranks}, and counts expired fields by {@link ExpiryMarks}. It looks at a limited number of entries. So a page may be short
- * or empty without being the last one.
+ * their expiry. It skips and counts by {@link Ranks}, counts expired fields by {@link ExpiryMarks}, and searches by
+ * {@link ValueFilters}. It looks at a limited number of entries. So a page may be short or empty without being the last
+ * one.
  */
 final class OrderScan {
   /** One step passes so many entries, which takes about 5 ms. */
@@ -27,6 +29,8 @@ final class OrderScan {
   static final int LOOKS_FOR_RECORD = 8;
   /** A step backwards costs RocksDB more than one forwards. */
   static final int LOOKS_BACKWARDS = 3;
+  /** To open an iterator takes as long as to pass so many entries. */
+  private static final int LOOKS_FOR_CURSOR = 32;
   /** Positions are not made to skip or count so few elements. */
   private static final int SHORT_WALK = 256;
 
@@ -43,6 +47,8 @@ final class OrderScan {
   private Budget budget;
   /** The first element that exists, also if it is apart. */
   private Bytes outermost;
+  /** Null unless a search walks where the list has no filter. */
+  private ValueFilters.Gap gap;
 
   /** @param apart the elements that the range leaves out */
   OrderScan(CollectionCount count, Selected.Range range, List<Element> apart, RecordReader reader) {
@@ -76,6 +82,10 @@ final class OrderScan {
     if (isOfFields() || !count.isComplete() || count.orders() != null || (to != null && from.compareTo(to) >= 0)) {
       return walk(LOOKS);
     }
+    if (range.valueHash().isPresent() && range.type() == ValueType.LIST && apart.isEmpty()
+        && count.count() >= ValueFilters.MIN_ITEMS) {
+      return search(count.makeFilters());
+    }
     boolean hasPositions = count.positions() != null;
     if (range.limit() == 0) {
       if (hasPositions || walk(SHORT_WALK).isPresent()) {
@@ -85,6 +95,44 @@ final class OrderScan {
     }
     long jumped = range.skipped() - apart.size();
     return jumped <= (hasPositions ? Positions.SIZE : SHORT_WALK) || jump(jumped) ? walk(LOOKS) : Optional.empty();
+  }
+
+  private Optional<Bytes> search(ValueFilters filters) throws RocksDBException {
+    budget = new Budget(LOOKS);
+    var rest = new Holes.Span(from, to == null || to.compareTo(count.end()) > 0 ? count.end() : to);
+    while (rest.from().compareTo(rest.to()) < 0) {
+      if (budget.isSpent() || isFull()) {
+        return Optional.of(range.isReversed() ? rest.to() : rest.from());
+      }
+      var part = filters.next(rest, range.isReversed(), range.valueHash().orElseThrow());
+      var next = search(part);
+      if (next.isPresent()) {
+        return next;
+      }
+      rest = range.isReversed()
+          ? new Holes.Span(rest.from(), part.walked().from())
+          : new Holes.Span(part.walked().to(), rest.to());
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Bytes> search(ValueFilters.Part part) throws RocksDBException {
+    boolean isFirst = passed + part.skipped() == 0 && listed.isEmpty();
+    passed += part.skipped();
+    gap = part.gap();
+    Optional<Bytes> next;
+    try (var cursor = OrderCursor.of(count, part.walked().from(), part.walked().to(), range.isReversed(), budget,
+        reader)) {
+      next = read(cursor);
+    }
+    budget.spend(LOOKS_FOR_CURSOR);
+    if (gap != null && next.isEmpty()) {
+      gap.finish();
+    }
+    if (isFirst) {
+      narrow(next.or(() -> Optional.of(range.isReversed() ? part.walked().from() : part.walked().to())));
+    }
+    return next;
   }
 
   /** Passes only the fields between the end of the range and that of an earlier count. */
@@ -188,24 +236,34 @@ final class OrderScan {
     long skipped = range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
     var sought = range.valueHash();
     while (cursor.next()) {
-      if (reader.hasFilledPage(bytes) || (range.limit() > 0 && listed.size() == range.limit())) {
+      if (isFull()) {
         return Optional.of(range.isReversed() ? Survey.behind(cursor.order()) : cursor.order());
       }
       budget.spend(range.isReversed() ? LOOKS_BACKWARDS - 1 : 0);
       var state = cursor.state();
-      boolean mayBeListed = passed >= skipped
-          && (sought.isEmpty() || IndexEntry.mayHave(cursor.entry(), sought.getAsLong()));
+      var hash = sought.isEmpty() ? sought : IndexEntry.valueHash(cursor.entry());
+      boolean mayBeListed = passed >= skipped && (hash.isEmpty() || hash.equals(sought));
       if (state == OrderCursor.State.LIVE && !mayBeListed && outermost != null && apart.isEmpty()) {
         passed++;
+        filter(cursor, hash, null);
       } else if (state != OrderCursor.State.DEAD) {
-        look(cursor, state == OrderCursor.State.LIVE, mayBeListed);
+        look(cursor, state == OrderCursor.State.LIVE, mayBeListed, hash);
       }
     }
     return cursor.rest();
   }
 
-  /** The element gets a record only if it may belong to the page, or if the entry does not decide. */
-  private void look(OrderCursor cursor, boolean isLive, boolean mayBeListed) throws RocksDBException {
+  private boolean isFull() {
+    return reader.hasFilledPage(bytes) || (range.limit() > 0 && listed.size() == range.limit());
+  }
+
+  /**
+   * The element gets a record only if it may belong to the page, or if the entry does not decide.
+   *
+   * @param hash of the value, if the entry has it and the range is a search
+   */
+  private void look(OrderCursor cursor, boolean isLive, boolean mayBeListed, OptionalLong hash)
+      throws RocksDBException {
     var order = cursor.order();
     var id = isOfFields()
         ? Element.id(ValueType.HASH, order.slice(Long.BYTES, order.size()))
@@ -219,10 +277,21 @@ final class OrderScan {
     if (Collections.binarySearch(range.apart(), id) >= 0) {
       return;
     }
+    filter(cursor, hash, element);
     if (mayBeListed && range.matches(element, count.deleted())) {
       listed.add(element);
     } else {
       passed++;
+    }
+  }
+
+  /** @param item may be null if its entry has the hash */
+  private void filter(OrderCursor cursor, OptionalLong hash, Element item) {
+    if (gap != null) {
+      gap.add(cursor,
+          hash.isPresent()
+              ? hash
+              : ValueFilters.hashOf(item.live(count.deleted(), 0).orElseThrow().content().payload()));
     }
   }
 

@@ -4,9 +4,10 @@ import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /**
- * The counts of a shard that have {@link Positions}, within a limit of memory. Positions are dear to make again. So
- * small collections do not evict them, and the limit first takes only some cuts from each collection in turn. With too
- * many large collections, all walks get longer, and none has to read its whole index.
+ * The counts of a shard that have {@link Positions} or {@link ValueFilters}, within a limit of memory. Positions are
+ * dear to make again. So small collections do not evict them, and the limit first takes only the filters or some cuts
+ * from each collection in turn. With too many large collections, all walks get longer, and none has to read its whole
+ * index.
  *
  * @param <I> identifies a collection
  */
@@ -26,7 +27,7 @@ final class PositionCache<I> {
     return bytes;
   }
 
-  /** Null if the collection has no positions. */
+  /** Null if the collection has neither. */
   CollectionCount find(I id) {
     var found = held.isEmpty() ? null : held.get(id);
     return found == null ? null : found.count;
@@ -38,7 +39,7 @@ final class PositionCache<I> {
     while (bytes > maxBytes) {
       var eldest = held.firstEntry();
       var other = eldest.getValue().count;
-      if (other.positions() == null || !other.positions().coarsen()) {
+      if (!other.dropFilters() && (other.positions() == null || !other.positions().coarsen())) {
         if (!eldest.getKey().equals(id)) {
           other.dropPositions();
         } else if (held.size() == 1) {
@@ -51,8 +52,8 @@ final class PositionCache<I> {
 
   private void hold(I id, CollectionCount count) {
     remove(id);
-    if (count.positions() != null) {
-      var now = new Held(count, count.memoryBytes() + count.positions().memoryBytes());
+    if (count.positionBytes() > 0) {
+      var now = new Held(count, count.memoryBytes() + count.positionBytes());
       held.put(id, now);
       bytes += now.bytes;
     }

@@ -55,21 +55,25 @@ final class Bounds {
       !XTRIM x MINID #; XADD x * f v; XADD x MINID # * f v; XADD acked MAXLEN 9999999 * f v
       """;
 
-  /** They find a position. For an index in a list, Redis walks there. For a random element, it takes constant time. */
+  /**
+   * They find a position. For an index or a value in a list, Redis walks there. For a random element, it takes constant
+   * time.
+   */
   static final String LOGARITHMIC = """
       ZRANK z ~@; ZREVRANK z ~@; ZRANK lex ~@; ZRANK z ~#; ZCOUNT z 0 @; ZCOUNT z @ @; ZLEXCOUNT lex - [~@
       ZRANGE z % %; ZREVRANGE z % %; ZRANGE lex % %; ZRANGEBYSCORE z 0 +inf LIMIT % 2; ZRANGEBYLEX lex - + LIMIT % 2
       ZREVRANGEBYSCORE z +inf 0 LIMIT % 2; !ZRANGESTORE d z % %; ZREMRANGEBYRANK z % %; LINDEX l %; LINDEX l -%
       !LSET l % v; !LSET l -% v; LRANGE l % %; HRANDFIELD h 2; SRANDMEMBER s 2; SRANDMEMBER s -2; !SPOP s 2
       ZRANDMEMBER z; XINFO GROUPS team; XINFO STREAM crowd; !XTRIM x MINID @
+      !LREM l 0 ~@; !LINSERT l AFTER ~@ v
       """;
 
-  /** They return, compare, copy or remove a share of the key. */
+  /** They return, compare, copy or remove a share of the key. So does the first search of a list. */
   static final String LINEAR = """
       GET whole; GET bits; !GETDEL bits; DIGEST whole; BITCOUNT whole; BITCOUNT bits; !BITOP NOT d bits; HGETALL h
       HKEYS h; HVALS h; SMEMBERS s; SUNION s few; !SUNIONSTORE d s few; SDIFF s few; ZUNION 1 z; !ZUNIONSTORE d 1 z
-      ZRANGE z 0 -1; SORT l ALPHA; SORT_RO s ALPHA; DUMP h; !COPY z d REPLACE; !LREM l 0 ~@; LPOS l ~@
-      !LINSERT l AFTER ~@ v; !LTRIM l % -1; !ZREMRANGEBYSCORE z 0 @; !XGROUP DESTROY x g
+      ZRANGE z 0 -1; SORT l ALPHA; SORT_RO s ALPHA; DUMP h; !COPY z d REPLACE; LPOS l ~@
+      !LTRIM l % -1; !ZREMRANGEBYSCORE z 0 @; !XGROUP DESTROY x g
       XPENDING x g IDLE 9999 - + 1
       """;
 

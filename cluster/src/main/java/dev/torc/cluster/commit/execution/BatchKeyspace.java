@@ -56,6 +56,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int WORK_OF_READ = 3;
   /** The work of a page that a store has ended early, because it has passed so many removed elements. */
   private static final int WORK_OF_SHORT_PAGE = 2_048;
+  /** A store passes so many items for one page of a search. It skips any more by its filters. */
+  private static final int MAX_WORK_OF_SEARCH = 12_000;
   private static final int WORK_BETWEEN_CHECKPOINTS = 64;
 
   /** A run aside keeps so many of its first keys, and of its latest ones. It packs the others unless it writes them. */
@@ -400,8 +402,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
       case Selected.Range range -> listed < range.limit() && seen.survey().next().isPresent();
       case Selected.Ids ids -> false;
     };
-    onWork(Math.max(isShort ? WORK_OF_SHORT_PAGE : 0, WORK_OF_READ + (isSearch ? seen.survey().count() : 0) + listed),
-        heldBytes);
+    long passed = isSearch ? Math.min(seen.survey().count(), MAX_WORK_OF_SEARCH) : 0;
+    onWork(Math.max(isShort ? WORK_OF_SHORT_PAGE : 0, WORK_OF_READ + passed + listed), heldBytes);
   }
 
   /** An item that the copy does not know has a new name, so it is not read. */
@@ -529,13 +531,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return new OrderedElements(state, selected -> partIfThere(state, selected));
   }
 
-  /** A search that must pass a long list moves aside before it has passed anything. */
   @Override
   public void search(KeyName key, Search search, Consumer<KeyElement> found) {
-    int length = count(key);
-    if (length > SHORT_WORK && search.passesAll(length)) {
-      checkpoint(true);
-    }
     ordered(key).search(search, found);
   }
 
