@@ -345,6 +345,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public void beforeListing(long elements) {
+    inner.beforeListing(elements);
+  }
+
+  @Override
   public void checkpoint(boolean isLong) {
     inner.checkpoint(isLong);
   }

@@ -158,6 +158,13 @@ public interface Keyspace {
   }
 
   /**
+   * The command is about to list so many elements. A run that this makes too long ends before it has read them.
+   *
+   * @throws Unavailable as {@link #checkpoint}
+   */
+  default void beforeListing(long elements) {}
+
+  /**
    * Ends a run that is too long for its thread.
    *
    * @param isLong whether it has taken more time or memory than a run gets that is not aside

@@ -255,6 +255,9 @@ public final class OpenCollection {
     if (type == ValueType.LIST || type == ValueType.SORTED_SET || type == ValueType.STREAM) {
       return range(0, count());
     }
+    if (exists && !keyspace.mayLackElements(key)) {
+      keyspace.beforeListing(keyspace.count(key));
+    }
     var all = new ArrayList<KeyElement>();
     long cursor = 0;
     do {
@@ -403,6 +406,7 @@ public final class OpenCollection {
 
   /** The elements with ranks from the first number to before the second one. It skips from the nearer end. */
   public List<KeyElement> range(int from, int to) {
+    keyspace.beforeListing((long) to - from);
     var found = fromNearerEnd(from, to).map(this::kept).toList();
     return count() - to < from ? found.reversed() : found;
   }

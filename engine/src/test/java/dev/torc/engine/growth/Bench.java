@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.Fetched;
+import dev.torc.cluster.commit.execution.Lane;
 import dev.torc.cluster.commit.execution.Need;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.key.Key;
@@ -191,10 +192,20 @@ final class Bench implements AutoCloseable {
         + counted.getInternalKeySkippedCount() + counted.getInternalDeleteSkippedCount();
   }
 
-  void run(Program.Work work, Way way) {
+  /** Whether a run on the executor's own thread ends, because the program is long. */
+  boolean movesAside(Program.Work work) {
+    var round = new Round<>(List.of(job(work)), new Round.Setting(nowMillis, 0, 0, key -> true), cache, Lane.SHORT);
+    return !group(round).overlong().isEmpty();
+  }
+
+  private static Round.Job<String> job(Program.Work work) {
     var request = new ProgramRequest(0, 1, EventClasses.NONE, List.of(Program.of(0, work)));
-    var job = new Round.Job<>("job", new Work.Program(request.encoded()), List.of(), Key.of(Bytes.of("first")), false,
+    return new Round.Job<>("job", new Work.Program(request.encoded()), List.of(), Key.of(Bytes.of("first")), false,
         Long.MAX_VALUE, new Fetched(), false, 0);
+  }
+
+  void run(Program.Work work, Way way) {
+    var job = job(work);
     var group = round(job, way);
     while (!group.needs().isEmpty()) {
       var needs = Need.together(group.needs());
@@ -217,7 +228,10 @@ final class Bench implements AutoCloseable {
   }
 
   private Round.Group<String> round(Round.Job<String> job, Way way) {
-    var round = new Round<>(List.of(job), new Round.Setting(nowMillis, 0, 0, key -> way != Way.FETCHING), cache);
+    return group(new Round<>(List.of(job), new Round.Setting(nowMillis, 0, 0, key -> way != Way.FETCHING), cache));
+  }
+
+  private Round.Group<String> group(Round<String> round) {
     round.run((program, keys, now, most) -> RUNNER.run(program, keys, now, most, host()), this::look, cold -> false,
         () -> false);
     return round.groups().getFirst();

@@ -81,6 +81,7 @@ class ExpiredFieldsTest {
   void eachPartOfTheRemovalCostsTheSame() {
     expire(6 * PART);
     ask("HLEN h");
+    assertThat(bench.movesAside(new Program.Find(Bytes.of("h")))).isFalse();
     var first = remove();
     for (int part = 2; part < 6; part++) {
       var cost = remove();

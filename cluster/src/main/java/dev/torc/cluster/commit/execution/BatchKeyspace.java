@@ -54,6 +54,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   /** The work of one read from a store, without its elements. Each call of the keyspace is one more unit. */
   private static final int WORK_OF_READ = 3;
+  /** A listed element counts when it is read, and when the command keeps it. */
+  private static final int WORK_OF_LISTED = 2;
   /** The work of a page that a store has ended early, because it has passed so many removed elements. */
   private static final int WORK_OF_SHORT_PAGE = 2_048;
   /** A store passes so many items for one page of a search. It skips any more by its filters. */
@@ -628,6 +630,13 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     if (work >= nextCheckpointWork) {
       nextCheckpointWork = work + WORK_BETWEEN_CHECKPOINTS;
       checkpoint(false);
+    }
+  }
+
+  @Override
+  public void beforeListing(long listed) {
+    if (WORK_OF_LISTED * listed > SHORT_WORK) {
+      checkpoint(true);
     }
   }
 
