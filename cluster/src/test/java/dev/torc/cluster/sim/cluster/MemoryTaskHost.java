@@ -18,7 +18,6 @@ import dev.torc.cluster.tasks.NodeTasks;
 import dev.torc.cluster.tasks.TaskConfig;
 import dev.torc.cluster.tasks.TaskHost;
 import dev.torc.cluster.upkeep.BackgroundTask;
-import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -104,7 +103,7 @@ public abstract class MemoryTaskHost implements TaskHost, ExpiryListener {
 
   @Override
   public boolean onRemoved(Bytes reply) {
-    return ProgramResult.decode(reply).stream().anyMatch(result -> result.rest().isPresent());
+    return SimPrograms.Run.of(reply).orElseThrow().results().stream().anyMatch(result -> result.rest().isPresent());
   }
 
   @Override
