@@ -42,6 +42,11 @@ public interface Keyspace {
       return item.payload().isEqualTo(value);
     }
 
+    /** Whether it passes each item of a list with this length, whatever it finds. */
+    public boolean passesAll(int length) {
+      return wanted >= length && from.equals(SortPosition.FIRST) && to.equals(SortPosition.END);
+    }
+
     /** The same search if it ends with this item. */
     public Search upTo(KeyElement item) {
       return new Search(isDescending ? item.position() : from, isDescending ? to : item.position().next(), isDescending,

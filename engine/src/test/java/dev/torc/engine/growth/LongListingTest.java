@@ -22,6 +22,15 @@ class LongListingTest {
     }
   }
 
+  @Test
+  void aSearchWithoutFiltersMovesAsideAfterOnePage(@TempDir Path directory) throws RocksDBException {
+    try (var bench = new Bench(directory)) {
+      Keys.fill(bench, "RPUSH l x #", 0, 20_000);
+      var cost = bench.cost(() -> assertThat(bench.movesAside(words("LREM l 0 absent"))).isTrue());
+      assertThat(cost.steps()).isLessThan(15_000);
+    }
+  }
+
   private static Program.Work words(String line) {
     return new Program.Words(Keys.words(line));
   }

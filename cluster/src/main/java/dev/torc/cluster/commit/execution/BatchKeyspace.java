@@ -533,9 +533,18 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return new OrderedElements(state, selected -> partIfThere(state, selected));
   }
 
+  /** A search of a whole long list moves aside unless filters let it end in one page. Writes could tear its pages. */
   @Override
   public void search(KeyName key, Search search, Consumer<KeyElement> found) {
-    ordered(key).search(search, found);
+    int length = count(key);
+    var state = state(key);
+    new OrderedElements(state, selected -> {
+      var page = partIfThere(state, selected);
+      if (length > SHORT_WORK && search.passesAll(length) && page.flatMap(it -> it.survey().next()).isPresent()) {
+        checkpoint(true);
+      }
+      return page;
+    }).search(search, found);
   }
 
   @Override
