@@ -15,14 +15,16 @@ import java.util.Optional;
  *
  * <p>
  * It returns the results of the first programs, and the client's node sends the others as a new request. It stops after
- * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. It also stops after a command
- * that is too large, has spilled or leaves a rest, and after one that adds an element for which a client waits. If it
- * lacks the text of a script, it runs nothing and returns no result.
+ * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. After a write, half of those
+ * replies are enough. It also stops after a command that is too large, has spilled or leaves a rest, and after one that
+ * adds an element for which a client waits. If it lacks the text of a script, it runs nothing and returns no result.
  */
 public final class ProgramRunner {
   /** For {@code mostBytes}: only the limits of the node hold. */
   public static final long ANY_BYTES = Long.MAX_VALUE;
   private static final long ENOUGH_BYTES = 1 << 20;
+  /** Replicas keep the results of a request that writes, up to 1 MB. The last reply needs room within that. */
+  private static final long ENOUGH_KEPT_BYTES = ENOUGH_BYTES / 2;
   private static final long ENOUGH_RECORDS = 10_000;
   private static final long ENOUGH_NANOS = 50_000_000;
   private static final List<String> ADDING = List.of("LPUSH", "RPUSH", "ZADD", "SADD", "HSET");
@@ -83,7 +85,7 @@ public final class ProgramRunner {
       replyBytes += run.resultBytes();
       nanos = host.nanos();
       if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || keyspace.hasSpilled()
-          || replyBytes > ENOUGH_BYTES
+          || replyBytes > (keyspace.writtenRecords() > firstRecords ? ENOUGH_KEPT_BYTES : ENOUGH_BYTES)
           || ProgramRun.hasUsed(ENOUGH_NANOS, nanos - startNanos, host)
           || setting.trace().filter(ScriptTrace::isEnough).isPresent()
           || keyspace.writtenBytes() - firstBytes > ENOUGH_BYTES

@@ -4,6 +4,7 @@ import static dev.torc.cluster.sim.scenario.Pipelines.COMMANDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.sim.Sickness;
 import dev.torc.cluster.sim.cluster.SimConnection;
@@ -219,6 +220,32 @@ class LargePipelineTest {
     assertThat(pipelines.count(Effect.Event.BATCH_ABORTED_DIFFERING)).isPositive();
     assertThat(result.replies()).containsOnly(":2");
     assertThat(result.roundTrips()).isLessThanOrEqualTo(10);
+  }
+
+  @Test
+  void popsWithMoreRepliesThanReplicasKeepSurviveTheirExecutor() {
+    var pipelines = new Pipelines(6, 10, false);
+    int client = IntStream.range(0, 6)
+        .filter(node -> IntStream.of(pipelines.replicas("l0")).noneMatch(it -> it == node)).findFirst().orElseThrow();
+    var connection = pipelines.connect(client);
+    var job = "x".repeat(1_200);
+    assertThat(pipelines.run(connection, key -> "RPUSH l" + key + " " + job).replies()).containsOnly(":1");
+    pipelines.pass(3_000);
+    // The executor commits, and dies with its answer.
+    pipelines.hold((node, effect) -> {
+      boolean dies = node.index() != client && effect instanceof Effect.Answer answer
+          && answer.message() instanceof PeerMessage.Forwarded it && it.outcome() instanceof Outcome.Executed
+          && pipelines.cluster.nodes().stream().allMatch(SimNode::isUp);
+      if (dies) {
+        pipelines.cluster.kernel().after(0, () -> node.stop(false));
+      }
+      return dies;
+    });
+
+    var replies = pipelines.run(connection, key -> "LPOP l" + key).replies();
+
+    assertThat(pipelines.cluster.nodes()).anyMatch(node -> !node.isUp());
+    assertThat(replies.stream().filter(reply -> reply.startsWith("-")).count()).isZero();
   }
 
   private static boolean isReplica(Pipelines pipelines, int node, String key) {
