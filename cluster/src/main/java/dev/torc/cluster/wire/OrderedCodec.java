@@ -15,6 +15,7 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
+import java.util.Optional;
 
 /** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
 final class OrderedCodec {
@@ -28,9 +29,9 @@ final class OrderedCodec {
   /** From format 5 on. */
   private static final int WITH_FINGERPRINTS = 4;
 
-  /**
-   * From format 7 on. Lesser numbers allow a node of format 6 to choose another executor, which this one never does.
-   */
+  /** With 1, a node of format 6 lets the receiver pass the request on. With 2 and 3 it has done that. */
+  private static final int PASSED_ON = 2;
+  /** From format 7 on. */
   private static final int STEERED = 4;
 
   private OrderedCodec() {}
@@ -65,9 +66,10 @@ final class OrderedCodec {
     if (kind > STEERED) {
       throw new MalformedException("a steering of kind " + kind);
     }
-    return kind == STEERED
-        ? new Steering(in.oneOf(Steering.Reason.values()), in.optional(BatchCodec::readNode))
-        : Steering.NONE;
+    if (kind == STEERED) {
+      return new Steering(in.oneOf(Steering.Reason.values()), in.optional(BatchCodec::readNode));
+    }
+    return kind < PASSED_ON ? Steering.NONE : new Steering(Steering.Reason.HANDED_OVER, Optional.empty());
   }
 
   private static ByteWriter writeLevels(ChosenLevels levels, ByteWriter out) {

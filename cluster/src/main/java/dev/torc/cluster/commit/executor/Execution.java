@@ -641,7 +641,7 @@ final class Execution extends CompositeCoordination {
     return switch (request.steering().reason()) {
       case CHOSEN -> setbacks.failures() > 0 && request.sending() != Request.Sending.NEARBY;
       case CONTENDED, LAST -> true;
-      case NAMED -> false;
+      case NAMED, HANDED_OVER -> false;
     };
   }
 

@@ -205,7 +205,7 @@ public final class Executor {
    */
   void onArrived(Execution execution, EventContext context) {
     var first = byId.get(execution.request.id());
-    if (first != null && execution.request.steering().holder().isPresent()) {
+    if (first != null && execution.request.steering().isPassedOn()) {
       execution.answer(DetourCoordination.FAILED, context);
       return;
     }

@@ -7,6 +7,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Steering;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -129,8 +130,9 @@ class RivalExecutorsTest {
     assertThat(forwards).isNotEmpty();
   }
 
-  @Test
-  void aLateCopyFromADetourDoesNotDisplaceTheRequest() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLateCopyFromADetourDoesNotDisplaceTheRequest(boolean isOfFormatSix) {
     var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it
         && it.message() instanceof PeerMessage.Forward);
     var votes = schedule.hold(BatchStep.Prepare.class, nodes[0]);
@@ -138,7 +140,9 @@ class RivalExecutorsTest {
     votes.awaitOne();
     var send = (Effect.Send) forwards.getLast();
     var first = (PeerMessage.Forward) send.message();
-    schedule.cluster.node(nodes[2]).perform(new Effect.Send(send.to(), schedule.onDetour(first, nodes[0])));
+    schedule.cluster.node(nodes[2]).perform(new Effect.Send(send.to(), isOfFormatSix
+        ? Schedule.steered(first, new Steering(Steering.Reason.HANDED_OVER, Optional.empty()))
+        : schedule.onDetour(first, nodes[0])));
     schedule.pass(20);
     votes.release();
     assertThat(sent.reply()).isEqualTo(":1");

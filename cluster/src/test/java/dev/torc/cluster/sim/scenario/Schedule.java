@@ -159,8 +159,11 @@ class Schedule extends Mutant {
 
   /** The same request for the third node of a detour. */
   PeerMessage.Forward onDetour(PeerMessage.Forward forward, int holder) {
+    return steered(forward, new Steering(Steering.Reason.NAMED, Optional.of(cluster.node(holder).id())));
+  }
+
+  static PeerMessage.Forward steered(PeerMessage.Forward forward, Steering steering) {
     var it = (Request.Execute) forward.request();
-    var steering = new Steering(Steering.Reason.NAMED, Optional.of(cluster.node(holder).id()));
     return new PeerMessage.Forward(forward.id(), forward.deadlineMillis(), forward.hlc(),
         new Request.Execute(it.id(), it.deadlineMillis(), it.keys(), it.work(), it.onlyReads(), it.wantsVersions(),
             it.anchor(), it.sending(), it.leftMillis(), it.mayTakeLonger(), it.levels(), true, steering, it.extension(),
