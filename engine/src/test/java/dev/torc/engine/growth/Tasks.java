@@ -17,6 +17,7 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.commands.program.Program;
 import dev.torc.engine.ExpiredKeys;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** What the background tasks of a node ask of its store. Each runs to its end, in the slices of a real node. */
 final class Tasks {
@@ -56,8 +56,9 @@ final class Tasks {
     untilDone(() -> {
       int entries = bench.call(store -> store.sweepExpired(SLICE, bench.now(), expired));
       for (var next = expired.nextOverdue(); next.isPresent(); next = expired.nextOverdue()) {
-        var name = next.get().key().bytes().text();
-        Keys.commit(bench, Stream.of((name.equals("e") || name.equals("old") ? "HLEN " : "EXISTS ") + name));
+        do {
+          bench.run(new Program.Find(next.get().key().bytes()), Bench.Way.COMMITTED);
+        } while (bench.hasRest());
       }
       return entries > 0;
     });
