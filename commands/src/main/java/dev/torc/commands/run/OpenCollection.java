@@ -255,9 +255,7 @@ public final class OpenCollection {
     if (type == ValueType.LIST || type == ValueType.SORTED_SET || type == ValueType.STREAM) {
       return range(0, count());
     }
-    if (exists && !keyspace.mayLackElements(key)) {
-      keyspace.beforeListing(keyspace.count(key));
-    }
+    beforeListing(Long.MAX_VALUE);
     var all = new ArrayList<KeyElement>();
     long cursor = 0;
     do {
@@ -268,10 +266,22 @@ public final class OpenCollection {
     return sorted(all);
   }
 
+  /** The command will read so many elements, or all if there are fewer. A long one then moves aside at once. */
+  public void beforeListing(long listed) {
+    if (exists && !keyspace.mayLackElements(key)) {
+      keyspace.beforeListing(Math.min(listed, keyspace.count(key)));
+    }
+  }
+
   private List<KeyElement> sorted(List<KeyElement> all) {
-    return type == ValueType.SET
-        ? inSetOrder(all)
-        : all.stream().sorted(Comparator.comparing(KeyElement::order).thenComparing(OpenCollection::ordering)).toList();
+    if (type == ValueType.SET) {
+      return inSetOrder(all);
+    }
+    all.sort((one, other) -> {
+      int order = one.order().compareTo(other.order());
+      return order != 0 ? order : ordering(one).compareTo(ordering(other));
+    });
+    return all;
   }
 
   public List<Bytes> names() {

@@ -36,6 +36,7 @@ final class Combinations {
     var isCommon = inAll(sets);
     long wanted = limit == 0 ? Integer.MAX_VALUE : limit;
     long count = 0;
+    smallest.beforeListing(wanted);
     long cursor = 0;
     long read = 0;
     do {
@@ -51,9 +52,18 @@ final class Combinations {
     return Collections.min(sets, Comparator.comparingInt(OpenCollection::count));
   }
 
+  /** For the members of the smallest set. */
   private static Predicate<KeyElement> inAll(List<OpenCollection> sets) {
-    var distinct = distinct(sets);
-    return member -> distinct.stream().allMatch(set -> set.has(member.name()));
+    var smallest = smallest(sets).key();
+    var others = distinct(sets).stream().filter(set -> !set.key().equals(smallest)).toList();
+    return member -> {
+      for (var set : others) {
+        if (!set.has(member.name())) {
+          return false;
+        }
+      }
+      return true;
+    };
   }
 
   /** Each further set costs its own size or that of the rest, whichever is less. */

@@ -10,7 +10,6 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.table.Budget;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
@@ -51,7 +50,7 @@ final class ElementPage {
 
   /** Sorted by id. */
   List<Element> found() {
-    found.sort(Comparator.comparing(Element::id));
+    found.sort((one, other) -> one.id().compareTo(other.id()));
     return found;
   }
 

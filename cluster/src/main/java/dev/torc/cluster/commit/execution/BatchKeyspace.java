@@ -33,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -74,6 +73,12 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final long FREE_SAVED_BYTES = 8 << 20;
 
   private record Savepoint(int undos, long bytes, long elements) {}
+
+  private record Placed(int place, KeyElement element) {
+    Placed(Bytes id, KeyElement element) {
+      this(Key.place(id), element);
+    }
+  }
 
   /** What the request had counted when its present program began. */
   private record Counts(long work, long keys, long elements, long bytes, long keyBytes) {}
@@ -470,30 +475,28 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   public Page<KeyElement> elements(KeyName key, long cursor, int count) {
     var state = state(key);
     int from = (int) cursor & Key.LAST_PLACE;
-    var found = new TreeMap<Integer, List<KeyElement>>();
+    var found = new ArrayList<Placed>();
     int last = state.isCleared() ? Key.LAST_PLACE : from - 1;
     while (last < Key.LAST_PLACE && found.isEmpty()) {
       var seen = part(state, new Selected.Page(state.copy.type, last + 1, Math.max(LEAST_PAGE, count)));
       for (var element : seen.record().elements()) {
         if (!state.layer().changes.containsKey(element.id())) {
-          state.view(element.id(), element.record()).ifPresent(it -> add(element.id(), it, found));
+          state.view(element.id(), element.record()).ifPresent(it -> found.add(new Placed(element.id(), it)));
         }
       }
       last = seen.lastPlace();
     }
-    last = Math.min(last, state.layer().byPlace().page(from, Math.max(1, count), (id, it) -> add(id, it, found)));
-    var items = new ArrayList<KeyElement>();
-    for (var place : found.subMap(from, true, last, true).entrySet()) {
-      if (items.size() >= count) {
-        return new Page<>(items, place.getKey());
+    last = Math.min(last,
+        state.layer().byPlace().page(from, Math.max(1, count), (id, it) -> found.add(new Placed(id, it))));
+    found.sort((one, other) -> Integer.compare(one.place, other.place));
+    var items = new ArrayList<KeyElement>(found.size());
+    for (int i = 0; i < found.size() && found.get(i).place <= last; i++) {
+      if (items.size() >= count && (i == 0 || found.get(i).place > found.get(i - 1).place)) {
+        return new Page<>(items, found.get(i).place);
       }
-      items.addAll(place.getValue());
+      items.add(found.get(i).element);
     }
     return new Page<>(items, last == Key.LAST_PLACE ? 0 : last + 1);
-  }
-
-  private static void add(Bytes id, KeyElement element, Map<Integer, List<KeyElement>> byPlace) {
-    byPlace.computeIfAbsent(Key.place(id), place -> new ArrayList<>(1)).add(element);
   }
 
   @Override
