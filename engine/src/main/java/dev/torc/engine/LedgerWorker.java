@@ -183,9 +183,13 @@ public final class LedgerWorker implements LedgerState {
       return false;
     }
     queuedBytes.addAndGet(bytes);
-    boolean waits = bytes == 0 && ticket == Effect.Store.UNANSWERED && step instanceof BatchStep.End
-        && mayDelayOutcomes;
+    boolean isOutcome = bytes == 0 && ticket == Effect.Store.UNANSWERED && step instanceof BatchStep.End;
+    boolean waits = isOutcome && mayDelayOutcomes;
     (waits ? delayed : queue).add(new Ledger.Asked<>(new Asker(receiver, ticket, bytes), step));
+    if (isOutcome && !waits) {
+      // The next round waits for this merge. So it runs while the caller passes the replies on.
+      wake();
+    }
     return !waits || !returnsSoon;
   }
 
