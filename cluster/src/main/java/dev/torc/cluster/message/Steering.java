@@ -13,10 +13,8 @@ public record Steering(Reason reason, Optional<NodeId> holder) {
 
   /** Nodes send the number. */
   public enum Reason {
-    /** The client's node has chosen the executor, and knows of no conflict. */
+    /** The client's node has chosen the executor. At the anchor's executor, the batch asks for the lease. */
     CHOSEN,
-    /** It has chosen the executor for keys that have met a conflict. The batch asks for the lease. */
-    CONTENDED,
     /** Replicas have named the executor. The batch renews no lease, so a holder that no node prefers loses it. */
     NAMED,
     /** No way to the holder is left, or two holders have refused the request. The batch passes all leases. */

@@ -31,8 +31,10 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -113,6 +115,22 @@ class PeerCodecTest {
     assertThat(List.of(new PeerMessage.Perform(1, 2, 3, prepare), new PeerMessage.Performed(1, 2, refusal),
         new PeerMessage.Forwarded(1, 2, redirected), new PeerMessage.Forward(1, 2, 3, request)))
         .allSatisfy(message -> assertThat(PeerCodec.decode(PeerCodec.encode(message))).isEqualTo(message));
+  }
+
+  @Test
+  void aRequestThatAnExecutorOfFormatSixHasPassedOnIsKnownAsSuch() {
+    var request = new Request.Execute(1, 2, List.of(), Work.NOTHING, false, false, 7, Request.Sending.AGAIN, 3, false,
+        ChosenLevels.MAJORITY, true, Steering.NONE, Request.Extension.NONE, 4);
+    var out = new ByteWriter(64);
+    OrderedCodec.write(request, out);
+    byte[] bytes = out.toArray();
+    var passedOn = new ArrayList<Boolean>();
+    for (byte passing = 0; passing <= 3; passing++) {
+      // The extension and the time follow.
+      bytes[bytes.length - 3] = passing;
+      passedOn.add(OrderedCodec.readRequest(new ByteReader(bytes)).steering().isPassedOn());
+    }
+    assertThat(passedOn).containsExactly(false, false, true, true);
   }
 
   @Test

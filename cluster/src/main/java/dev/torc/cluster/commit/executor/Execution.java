@@ -639,8 +639,8 @@ final class Execution extends CompositeCoordination {
 
   boolean asksForLease() {
     return switch (request.steering().reason()) {
-      case CHOSEN -> setbacks.failures() > 0 && request.sending() != Request.Sending.NEARBY;
-      case CONTENDED, LAST -> true;
+      case CHOSEN -> request.sending() != Request.Sending.NEARBY;
+      case LAST -> true;
       case NAMED, HANDED_OVER -> false;
     };
   }

@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.ledger;
 
 import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
@@ -192,6 +193,11 @@ final class Entries {
 
   boolean isLocking(long id) {
     return locking.containsKey(id);
+  }
+
+  /** Empty unless the batch has a yes and no outcome. */
+  List<KeyPart> lockedKeys(long id) {
+    return isLocking(id) ? find(id).open.batch().keys() : List.of();
   }
 
   /** A client's node has given up the executor of this batch. So its locks only get the time of one usual commit. */

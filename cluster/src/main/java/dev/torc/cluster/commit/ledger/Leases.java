@@ -1,13 +1,14 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.Batch;
 import dev.torc.cluster.batch.Bid;
+import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.time.Moment;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -18,18 +19,25 @@ import java.util.SequencedMap;
  * abort each other. A holder that is silent, slow or deaf renews nothing.
  *
  * <p>
+ * An anchor is contended from the replica's refusal of a batch on. The executor that wins each conflict cannot know
+ * that.
+ *
+ * <p>
  * This only guides requests, so it is not stored. It has at most one lease for each slot.
  */
 final class Leases {
   private static final long MAX_MILLIS = 5_000;
+  /** An anchor stays contended for this time after its last refusal or lease. */
+  private static final long CONTENDED_MILLIS = 3_000;
   /** An outcome may come before its vote, or never. So the oldest bids are dropped. */
   private static final int MAX_BIDS = 1_024;
 
   private record Lease(NodeId holder, long untilMillis) {}
 
-  private record Voted(Bid bid, int[] anchors, long atMillis) {}
+  private record Voted(Bid bid, long atMillis) {}
 
   private final Map<Integer, Lease> byAnchor = new LinkedHashMap<>();
+  private final Map<Integer, Long> contendedUntilMillis = new LinkedHashMap<>();
   private final SequencedMap<Long, Voted> byBatch = new LinkedHashMap<>();
 
   Optional<NodeId> holder(int anchor, Moment now) {
@@ -41,10 +49,13 @@ final class Leases {
     return bid.yields() && holder(anchor, now).filter(holder -> !holder.equals(bid.executor())).isPresent();
   }
 
-  void onVoted(Batch batch, Bid bid, Moment now) {
+  void onRefused(List<Conflict> conflicts, Moment now) {
+    conflicts.forEach(it -> contendedUntilMillis.put(it.anchor(), now.steadyMillis() + CONTENDED_MILLIS));
+  }
+
+  void onVoted(long batch, Bid bid, Moment now) {
     if (bid.leaseMillis() > 0) {
-      int[] anchors = batch.keys().stream().mapToInt(KeyPart::anchor).distinct().toArray();
-      byBatch.put(batch.header().id(), new Voted(bid, anchors, now.steadyMillis()));
+      byBatch.put(batch, new Voted(bid, now.steadyMillis()));
       if (byBatch.size() > MAX_BIDS) {
         byBatch.pollFirstEntry();
       }
@@ -56,21 +67,25 @@ final class Leases {
     byBatch.remove(batch);
   }
 
-  void onEnd(BatchStep.End end, Moment now) {
+  /** @param locked the keys that the batch locks here */
+  void onEnd(BatchStep.End end, List<KeyPart> locked, Moment now) {
     var voted = byBatch.isEmpty() ? null : byBatch.remove(end.id());
-    if (voted == null || end.verdict() != Verdict.COMMITTED) {
+    if (voted == null || end.verdict() != Verdict.COMMITTED || contendedUntilMillis.isEmpty()) {
       return;
     }
     long millis = Math.min(voted.bid.leaseMillis(), MAX_MILLIS);
     if (now.steadyMillis() - voted.atMillis <= millis) {
       var lease = new Lease(voted.bid.executor(), now.steadyMillis() + millis);
-      for (int anchor : voted.anchors) {
-        byAnchor.put(anchor, lease);
+      for (var part : locked) {
+        if (contendedUntilMillis.replace(part.anchor(), lease.untilMillis + CONTENDED_MILLIS) != null) {
+          byAnchor.put(part.anchor(), lease);
+        }
       }
     }
   }
 
   void dropExpired(Moment now) {
     byAnchor.values().removeIf(lease -> lease.untilMillis <= now.steadyMillis());
+    contendedUntilMillis.values().removeIf(until -> until <= now.steadyMillis());
   }
 }

@@ -179,7 +179,7 @@ public final class Ledger<T> {
     outcomes.retryStalled(now);
     for (var asked : steps) {
       if (asked.step() instanceof BatchStep.End end) {
-        voting.leases().onEnd(end, now);
+        voting.leases().onEnd(end, entries.lockedKeys(end.id()), now);
         outcomes.begin(end, answer -> answer(asked, answer), now);
       }
     }

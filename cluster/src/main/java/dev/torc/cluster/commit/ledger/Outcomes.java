@@ -84,7 +84,7 @@ final class Outcomes {
       keepEarly(end.id());
       staged.abandon(end.id());
     }
-    var keys = hasVoted ? entries.find(end.id()).open.batch().keys() : end.batch().map(Batch::keys).orElse(List.of());
+    var keys = hasVoted ? entries.lockedKeys(end.id()) : end.batch().map(Batch::keys).orElse(List.of());
     // A full disk takes the writes only if it has voted for them, or would.
     var unfinished = hasVoted
         ? mergePiece(end.id())

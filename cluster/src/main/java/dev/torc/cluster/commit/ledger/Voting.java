@@ -121,7 +121,7 @@ final class Voting {
     var objection = objection(batch, now);
     objection = objection.isPresent() ? objection : lockedByOthers(batch.keys(), id, prepare.bid(), now);
     if (objection.isPresent()) {
-      reply.accept(objection.get());
+      reply.accept(refuse(prepare, objection.get(), now));
       return;
     }
     locks.lock(id, batch.keys());
@@ -144,14 +144,21 @@ final class Voting {
     }
     if (objection.isPresent()) {
       locks.unlock(id, batch.keys());
-      return objection.get();
+      return refuse(prepare, objection.get(), now);
     }
     entries.put(Entry.voted(batch, prepare.isNear()), now);
     for (var part : batch.keys()) {
       anchors.note(part, now);
     }
-    prepare.bid().ifPresent(bid -> leases.onVoted(batch, bid, now));
+    prepare.bid().ifPresent(bid -> leases.onVoted(id, bid, now));
     return forgetting.yes();
+  }
+
+  private StoreAnswer refuse(BatchStep.Prepare prepare, StoreAnswer objection, Moment now) {
+    if (prepare.bid().isPresent() && objection instanceof BatchAnswer.Conflicting(var conflicts)) {
+      leases.onRefused(conflicts, now);
+    }
+    return objection;
   }
 
   /** The answer, if it depends neither on the locks nor on the records of the batch's keys. */

@@ -219,7 +219,7 @@ public final class OrderedCoordination extends Coordination {
     sinceMillis = context.now().wallMillis();
     var noted = routes.anchor(keys, context.now());
     int anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
-    course = new Course(routes, anchor, noted.isPresent());
+    course = new Course(routes, anchor);
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
     if (sending.isAgain()
         || (!keys.isEmpty() && (noted.isPresent()

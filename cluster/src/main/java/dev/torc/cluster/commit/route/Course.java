@@ -33,17 +33,15 @@ public final class Course {
   /** Those that replicas have named. */
   private final List<Way> taken = new ArrayList<>(0);
   private int anchor;
-  private Steering.Reason reason;
+  private Steering.Reason reason = Steering.Reason.CHOSEN;
   /** Of the last send. */
   private Way way;
   /** Null unless the request has an executor other than this node's choice. */
   private Way named;
 
-  /** @param isContended whether its keys have met a conflict */
-  public Course(Routes routes, int anchor, boolean isContended) {
+  public Course(Routes routes, int anchor) {
     this.routes = routes;
     this.anchor = anchor;
-    this.reason = isContended ? Steering.Reason.CONTENDED : Steering.Reason.CHOSEN;
   }
 
   public int anchor() {
@@ -114,7 +112,6 @@ public final class Course {
     if (reason == Steering.Reason.LAST || redirected.keys().isEmpty()) {
       return;
     }
-    reason = Steering.Reason.CONTENDED;
     if (redirected.holder().isPresent()) {
       follow(redirected.holder().get(), from, context);
     }

@@ -20,6 +20,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class LeasesTest {
@@ -34,6 +35,27 @@ class LeasesTest {
 
   private final MemoryLedger ledger = new MemoryLedger();
   private long id;
+
+  @BeforeEach
+  void letTwoBatchesMeet() {
+    meet();
+    ledger.ask(new BatchStep.End(id - 1, Verdict.ABORTED, Optional.empty()));
+  }
+
+  @Test
+  void theWinnerOfAConflictBecomesTheHolderAlthoughItHasMetNoRefusal() {
+    idle();
+    meet();
+    ledger.ask(new BatchStep.End(id - 1, Verdict.COMMITTED, Optional.empty()));
+    assertThat(prepare(RIVAL)).isEqualTo(refusalFor(HOLDER));
+  }
+
+  @Test
+  void anAnchorWithoutARecentConflictGetsNoLease() {
+    idle();
+    run(ASKING, 1, Verdict.COMMITTED);
+    assertThat(prepare(RIVAL)).isEqualTo(YES);
+  }
 
   @Test
   void aTimelyCommitMakesItsExecutorTheHolder() {
@@ -84,6 +106,19 @@ class LeasesTest {
     run(ASKING, 1, Verdict.COMMITTED);
     assertThat(ledger.ask(new BatchStep.Check(1, List.of(PART), false))).isEqualTo(YES);
     assertThat(ledger.ask(new BatchStep.Prepare(nextBatch(), false))).isEqualTo(YES);
+  }
+
+  private void meet() {
+    assertThat(prepare(ASKING)).isEqualTo(YES);
+    var stale = new Batch(nextBatch().header(), List.of(new KeyPart(KEY, 1, KEY.slot(), StoredRecord.EMPTY)),
+        List.of());
+    assertThat(ledger.ask(new BatchStep.Prepare(stale, false, false, Optional.of(RIVAL))))
+        .isInstanceOf(BatchAnswer.Conflicting.class);
+  }
+
+  private void idle() {
+    ledger.nowMillis += 10_000;
+    ledger.ask(new BatchStep.Review(false));
   }
 
   private void run(Bid bid, long millis, Verdict verdict) {
