@@ -11,8 +11,7 @@ import java.util.List;
  * @param encoded the binary form of the other fields, which is sent and stored as it is; empty if it is not known
  */
 public record Batch(BatchHeader header, List<KeyPart> keys, List<KeptReply> replies, Bytes encoded) {
-  /** A larger batch does not keep its binary form, which would double its memory. */
-  public static final int MAX_ENCODED_BYTES = 32 << 10;
+  private static final int MAX_ENCODED_BYTES = 32 << 10;
 
   public Batch(BatchHeader header, List<KeyPart> keys, List<KeptReply> replies) {
     this(header, keys, replies, Bytes.EMPTY);
@@ -37,6 +36,11 @@ public record Batch(BatchHeader header, List<KeyPart> keys, List<KeptReply> repl
       bytes += kept.reply().isPresent() ? kept.reply().get().size() : 0;
     }
     return bytes;
+  }
+
+  /** The binary form of large values would double the memory of the batch. That of many small keys adds little. */
+  public boolean mayKeepEncoded() {
+    return bytes() <= MAX_ENCODED_BYTES;
   }
 
   public Batch withEncoded(Bytes form) {

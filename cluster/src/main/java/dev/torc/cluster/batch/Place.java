@@ -27,6 +27,17 @@ public record Place(int slot, int replicas, PreferenceList nodes) {
     return 2 * owners > nodes.owners() && (!nodes.isMoving() || 2 * next > Long.bitCount(nodes.next()));
   }
 
+  // A batch compares the places of all its keys. The compiler's own methods are slow until Java has optimised them.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Place that && slot == that.slot && replicas == that.replicas && nodes.equals(that.nodes);
+  }
+
+  @Override
+  public int hashCode() {
+    return slot;
+  }
+
   public static Place of(Key key, int replicas, Ring ring) {
     return new Place(key.slot(), replicas, ring.preferenceList(key.slot(), replicas));
   }

@@ -226,7 +226,7 @@ public final class BatchCodec {
   private static Batch readWithEncoded(ByteReader in) {
     int from = in.position();
     var batch = readBatch(in);
-    return in.position() - from > Batch.MAX_ENCODED_BYTES ? batch : batch.withEncoded(Bytes.of(in.since(from)));
+    return batch.mayKeepEncoded() ? batch.withEncoded(Bytes.of(in.since(from))) : batch;
   }
 
   public static Batch readBatch(ByteReader in) {

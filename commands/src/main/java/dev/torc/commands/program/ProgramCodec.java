@@ -26,6 +26,7 @@ import java.util.function.Function;
  * begins with its length. The reader refuses other bytes with an {@link IllegalArgumentException}.
  */
 final class ProgramCodec {
+  private static final RespVersion[] VERSIONS = RespVersion.values();
   private static final int WORDS = 0;
   private static final int CALL = 1;
   private static final int LATER = 2;
@@ -102,7 +103,7 @@ final class ProgramCodec {
   }
 
   private static Program program(ByteReader in) {
-    return new Program(in.oneOf(RespVersion.values()), in.below(KeyspaceCommand.DATABASES),
+    return new Program(in.oneOf(VERSIONS), in.below(KeyspaceCommand.DATABASES),
         in.optional(ByteReader::bytes), work(in));
   }
 

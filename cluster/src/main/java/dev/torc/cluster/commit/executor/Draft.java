@@ -105,6 +105,16 @@ final class Draft {
     return quorums;
   }
 
+  /** Whether all its keys have the same replicas. */
+  private boolean hasOneListOfReplicas() {
+    for (var place : places) {
+      if (place.nodes().size() < replicas.size()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /** Whether it needs locks and a sync. Otherwise a check is enough. */
   boolean needsBatch() {
     for (var job : jobs) {
@@ -137,7 +147,7 @@ final class Draft {
   /** Whether a request needs more than any majority. */
   boolean hasLevel() {
     for (var job : jobs) {
-      if (job.id().hasLevel()) {
+      if (job.id().levels.areAboveMajority()) {
         return true;
       }
     }
@@ -179,14 +189,21 @@ final class Draft {
 
   Batch batchOf(BatchHeader header, NodeId replica) {
     var own = partsOf(replica);
-    if (own.size() < parts.size() || bytes > Batch.MAX_ENCODED_BYTES) {
+    if (own.size() < parts.size()) {
       return new Batch(header, own, needsReplies(own) ? replies : List.of());
     }
     if (whole == null) {
-      var batch = new Batch(header, own, replies);
-      whole = batch.withEncoded(BatchCodec.write(batch, new ByteWriter((int) bytes + HEADER_BYTES)).finish());
+      whole = new Batch(header, own, replies);
+      if (whole.mayKeepEncoded()) {
+        whole = whole.withEncoded(BatchCodec.write(whole, new ByteWriter(encodedBytes())).finish());
+      }
     }
     return whole;
+  }
+
+  /** An estimate. The bytes of pieces are not in the batch. */
+  private int encodedBytes() {
+    return HEADER_BYTES + (pieces.isEmpty() ? (int) bytes : 0);
   }
 
   /**
@@ -213,6 +230,9 @@ final class Draft {
 
   /** The keys of which the node is a replica. */
   List<KeyPart> partsOf(NodeId node) {
+    if (hasOneListOfReplicas() && places.getFirst().nodes().contains(node)) {
+      return parts;
+    }
     var own = new ArrayList<KeyPart>(parts.size());
     for (int i = 0; i < parts.size(); i++) {
       if (placeOf.get(i).nodes().contains(node)) {
@@ -239,7 +259,7 @@ final class Draft {
       if (!job.id().awaitsBatch()) {
         continue;
       }
-      if (job.id().hasLevel() && !isMerged(job.id(), votes, context)) {
+      if (job.id().levels.areAboveMajority() && !isMerged(job.id(), votes, context)) {
         job.id().onApplied();
         if (!pieces.isEmpty()) {
           // No further replica confirms a batch in pieces.
@@ -259,7 +279,8 @@ final class Draft {
               job.id().request.wantsVersions() ? result.fingerprintAfter() : 0));
         }
       }
-      job.id().answerAfter(job.id().hasLevel() ? unequal(job.id(), votes, context) : Collections.emptyMap(),
+      job.id().answerAfter(
+          job.id().levels.areAboveMajority() ? unequal(job.id(), votes, context) : Collections.emptyMap(),
           new Outcome.Executed(job.reply(), versions, isWhole, holders), job.hasWritten(), context);
     }
   }
@@ -267,12 +288,12 @@ final class Draft {
   /** Whether the replicas of its levels have merged the writes. */
   private boolean isMerged(Execution execution, Votes votes, EventContext context) {
     if (!pieces.isEmpty()) {
-      var level = execution.packedLevel();
+      var level = execution.levels.packed();
       return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::hasMerged, context.ring()));
     }
     return IntStream.range(0, parts.size())
-        .filter(i -> parts.get(i).isWritten() && execution.writeLevels().containsKey(parts.get(i).key()))
-        .allMatch(i -> LevelCheck.isReached(execution.writeLevels().get(parts.get(i).key()), placeOf.get(i),
+        .filter(i -> parts.get(i).isWritten() && execution.levels.ofWrites().containsKey(parts.get(i).key()))
+        .allMatch(i -> LevelCheck.isReached(execution.levels.ofWrites().get(parts.get(i).key()), placeOf.get(i),
             votes::hasMerged, context.ring()));
   }
 
@@ -285,7 +306,7 @@ final class Draft {
     var unequal = new LinkedHashMap<Key, CommitLevel>(0);
     for (int i = 0; i < parts.size(); i++) {
       var part = parts.get(i);
-      var level = execution.writeLevels().get(part.key());
+      var level = execution.levels.ofWrites().get(part.key());
       // A written string has replaced all that the replica may lack.
       Predicate<NodeId> isEqual = node -> (!part.isWritten() || votes.hasMerged(node))
           && (votes.isYes(node) || (part.isWritten() && part.writes().collectionType().isEmpty()));

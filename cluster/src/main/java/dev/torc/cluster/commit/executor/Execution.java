@@ -1,14 +1,10 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.Fetched;
-import dev.torc.cluster.commit.execution.PieceWriter;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.commit.level.CommitLevel;
 import dev.torc.cluster.commit.level.GatherCoordination;
-import dev.torc.cluster.commit.level.KeyLevels;
-import dev.torc.cluster.commit.level.LevelCheck;
 import dev.torc.cluster.commit.level.LevelWait;
 import dev.torc.cluster.commit.route.ExecutorWatch;
 import dev.torc.cluster.commit.route.RelayCoordination;
@@ -25,16 +21,12 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.Steering;
-import dev.torc.cluster.ring.NodeId;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -105,6 +97,7 @@ final class Execution extends CompositeCoordination {
 
   final Request.Execute request;
   final Setbacks setbacks = new Setbacks();
+  final RequestLevels levels;
   /** Its programs that SCRIPT KILL has ended, and that no further run begins. Only a round of it writes them. */
   final BitSet killed = new BitSet(0);
   private final Executor executor;
@@ -121,43 +114,23 @@ final class Execution extends CompositeCoordination {
   /** Wall time. A round aside also writes it. */
   private long readyMillis;
 
-  /** The keys of its last run whose level of writes is above a majority. */
-  private Map<Key, CommitLevel> writeLevels = Collections.emptyMap();
-
-  /** Includes the levels of all keys that a run aside has packed. Only a round of this request writes it. */
-  private CommitLevel packedLevel = CommitLevel.MAJORITY;
-
-  /** The keys that it has gathered at their levels of reads. */
-  private Set<Key> gathered = Collections.emptySet();
-
   /** Its outcome while it gathers keys after its batch; null before. */
   private Outcome.Executed result;
 
   /** Why its last batch has failed. */
   private Outcome.Refused trouble;
 
-  /** The executor's {@link Executor#ranMillis} when the request arrived. */
-  private long ranBeforeMillis;
-
-  /** When it has arrived, or has failed last, in steady time. */
-  private long triedSinceMillis;
-  private long lastRunMillis;
-  /** The longest time that one of its attempts has needed for its run and its pieces. */
-  private long maxWorkMillis;
-
-  /** When it has arrived, or has met its last conflict, in steady time. */
-  private long overtakenMillis;
+  /** Null before its start. */
+  private AttemptTimes times;
 
   /** Null unless the replicas keep keys for it. */
   private KeyClaim claim;
-  private long arrivedMillis;
-  /** When it has arrived, or its last round has ended. */
-  private long queuedMillis;
 
   Execution(Request.Execute request, Executor executor, ReplyTarget target) {
     super(target, request.leftMillis());
     this.request = request;
     this.executor = executor;
+    this.levels = new RequestLevels(request);
     this.keys = request.keys();
     this.pace = request.work() instanceof Work.Publish ? Pace.ASIDE : Pace.SHORT;
   }
@@ -340,12 +313,8 @@ final class Execution extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    ranBeforeMillis = executor.ranMillis(context);
-    triedSinceMillis = context.now().steadyMillis();
-    arrivedMillis = triedSinceMillis;
-    overtakenMillis = triedSinceMillis;
+    times = new AttemptTimes(context.now().steadyMillis(), executor.ranMillis(context));
     readyMillis = context.now().wallMillis();
-    queuedMillis = triedSinceMillis;
     executor.onArrived(this, context);
   }
 
@@ -357,19 +326,17 @@ final class Execution extends CompositeCoordination {
   /** A round has run it between these times. The wait before a further attempt counts as a part of the one before. */
   void onRan(long fromMillis, long toMillis) {
     if (setbacks.failures() > spent().retries()) {
-      onRetry(fromMillis - arrivedMillis);
+      onRetry(times.ageMillis(fromMillis));
     } else if (!hasFetched()) {
-      spend(Spent.inQueue(fromMillis - queuedMillis));
+      spend(Spent.inQueue(times.queuedMillis(fromMillis)));
     }
     spend(Spent.executing(toMillis - fromMillis));
-    queuedMillis = toMillis;
-    lastRunMillis = toMillis - fromMillis;
-    maxWorkMillis = Math.max(maxWorkMillis, lastRunMillis);
+    times.onRan(fromMillis, toMillis);
   }
 
   /** A majority has taken its pieces for this time. */
   void onStaged(long millis) {
-    maxWorkMillis = Math.max(maxWorkMillis, lastRunMillis + millis);
+    times.onStaged(millis);
   }
 
   /**
@@ -377,9 +344,7 @@ final class Execution extends CompositeCoordination {
    * keys for the time of two more attempts.
    */
   void onOvertaken(List<Key> lost, EventContext context) {
-    long tookMillis = context.now().steadyMillis() - triedSinceMillis;
-    triedSinceMillis += tookMillis;
-    overtakenMillis = lost.isEmpty() ? overtakenMillis : triedSinceMillis;
+    long tookMillis = times.onFailed(context.now().steadyMillis(), !lost.isEmpty());
     setbacks.onOvertaken(lost);
     if (!isAside() && !lost.isEmpty()
         && (setbacks.failures() > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)
@@ -433,34 +398,6 @@ final class Execution extends CompositeCoordination {
 
   // ---- Levels above a majority.
 
-  Map<Key, CommitLevel> writeLevels() {
-    return writeLevels;
-  }
-
-  CommitLevel packedLevel() {
-    return packedLevel;
-  }
-
-  /** Packs the writes of its next run aside, and collects the levels of their keys. */
-  PieceWriter pieceWriter(EventContext context) {
-    var levels = KeyLevels.of(request, context);
-    var declared = new LinkedHashSet<>(keys);
-    packedLevel = CommitLevel.MAJORITY;
-    return new PieceWriter((key, isWritten) -> {
-      packedLevel = packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
-          .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
-      return Place.of(key, levels.requirements().replicas(key), levels.ring());
-    }, request.anchor());
-  }
-
-  boolean hasLevel() {
-    return !writeLevels.isEmpty() || !packedLevel.isMajority();
-  }
-
-  CommitLevel strictestLevel() {
-    return writeLevels.values().stream().reduce(packedLevel, CommitLevel::and);
-  }
-
   /** Whether only the answers to its batch or check can end it. */
   boolean awaitsBatch() {
     return stage != Stage.ANSWERED && stage != Stage.GATHERING;
@@ -471,17 +408,10 @@ final class Execution extends CompositeCoordination {
    * that a read at these levels must see. It runs again when a majority has them.
    */
   boolean gathers(EventContext context) {
-    if (request.levels().isMajority()) {
-      return false;
-    }
-    var levels = KeyLevels.of(request, context);
-    writeLevels = KeyLevels.aboveMajority(keys, levels::write);
-    var unread = KeyLevels.aboveMajority(keys.stream().filter(key -> !gathered.contains(key)).toList(), levels::read);
+    var unread = levels.take(keys, context);
     if (unread.isEmpty()) {
       return false;
     }
-    gathered = new LinkedHashSet<>(gathered);
-    gathered.addAll(unread.keySet());
     forgetFetched(context);
     gather(unread, "read", context);
     return true;
@@ -501,12 +431,11 @@ final class Execution extends CompositeCoordination {
   }
 
   /** It ends before this request, which may then ask for more time. */
-  private void gather(Map<Key, CommitLevel> levels, String side, EventContext context) {
+  private void gather(Map<Key, CommitLevel> byKey, String side, EventContext context) {
     moveTo(Stage.GATHERING);
     trouble = new Outcome.Refused(request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
-        side + " level " + levels.values().iterator().next().level() + " was not reached");
-    context
-        .open(new LevelWait(levels, Math.max(1, leftMillis(context) * 9 / 10), new ReplyTarget.Part(this)));
+        side + " level " + byKey.values().iterator().next().level() + " was not reached");
+    context.open(new LevelWait(byKey, Math.max(1, leftMillis(context) * 9 / 10), new ReplyTarget.Part(this)));
   }
 
   @Override
@@ -538,11 +467,11 @@ final class Execution extends CompositeCoordination {
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
         && ((isOverdue(context) && !Slowness.delaysEachExecutor(keys, context))
-            || isCutOff(ExecutorWatch.SILENT_MILLIS, context)
+            || levels.areCutOff(ExecutorWatch.SILENT_MILLIS, context)
             || (setbacks.failures() > 0 && Routes.givesBack(request, context)))) {
       giveBack(context);
     } else if (ageMillis(context) >= timeoutMillis && (request.mayTakeLonger() || isProlonged())
-        && isCutOff(timeoutMillis / 2, context)) {
+        && levels.areCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);
     } else if (isOnTrial() && !isProlonged() && awaitsBatch() && stage != Stage.IN_BATCH
         && ageMillis(context) > request.leftMillis() / 3 && Slowness.deservesTime(keys, context)) {
@@ -560,38 +489,18 @@ final class Execution extends CompositeCoordination {
     refuse(UNANSWERED, context);
   }
 
-  /**
-   * Whether half of its time has passed in waits that another executor may not have. The last timeout is for that one.
-   * It would meet the same conflicts, and this executor as a further rival. So only the time since the last one counts.
-   */
+  /** Whether half of its time has passed in waits that another executor may not have. The last timeout is for that. */
   private boolean isOverdue(EventContext context) {
     long timeoutMillis = context.config().timeoutMillis();
     long ownMillis = Math.max(Math.min(request.leftMillis(), timeoutMillis),
         request.leftMillis() - timeoutMillis - Slowness.extraMillis(request.key(), context));
-    long waitedMillis = Math.min(ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis),
-        context.now().steadyMillis() - overtakenMillis);
+    long waitedMillis = times.ownWaitMillis(context.now().steadyMillis(), executor.ranMillis(context));
     return waitedMillis > ownMillis / 2 && !setbacks.awaitsRepair() && stage != Stage.GATHERING && !isApplied()
         && !hasMetLongWork();
   }
 
-  /** Whether the replicas that were not silent for so long are too few. */
-  private boolean isCutOff(long silentMillis, EventContext context) {
-    Predicate<NodeId> answers = node -> node.equals(context.self())
-        || (context.isLive(node) && context.silentMillis(node) <= silentMillis);
-    var place = context.place(request.key());
-    if (!place.hasMajority(answers)) {
-      return true;
-    }
-    if (request.levels().isMajority() || request.mayBeGivenBack()) {
-      return false;
-    }
-    var levels = KeyLevels.of(request, context);
-    var level = levels.read(request.key()).and(levels.write(request.key()));
-    return !LevelCheck.isReached(level, place, answers, context.ring());
-  }
-
   long ageMillis(EventContext context) {
-    return context.now().steadyMillis() - arrivedMillis;
+    return times.ageMillis(context.now().steadyMillis());
   }
 
   void forgetFetched(EventContext context) {
@@ -678,7 +587,7 @@ final class Execution extends CompositeCoordination {
     if (stage != Stage.ANSWERED) {
       answer(
           new Outcome.Uncertain(
-              "the command is applied on a majority, but level " + strictestLevel().level() + " was not reached"),
+              "the command is applied on a majority, but level " + levels.strictest().level() + " was not reached"),
           context);
     }
   }
@@ -697,7 +606,7 @@ final class Execution extends CompositeCoordination {
   @Override
   public void onTimeout(EventContext context) {
     boolean hasRunLong = stage == Stage.UNDER_WAY && trouble == null && setbacks.failures() == 0
-        && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2;
+        && times.inRoundsMillis(executor.ranMillis(context)) > request.leftMillis() / 2;
     if (hasRunLong || isAside() || hasMetLongWork()) {
       onRanTooLong(context);
       return;
@@ -729,12 +638,12 @@ final class Execution extends CompositeCoordination {
   /** Whether its writes use up its time. Many quick attempts fail for another reason, which more time does not mend. */
   private boolean isSlowForItsSize() {
     return hasSpilled() && !mayBeApplied() && stage != Stage.IN_BATCH
-        && (setbacks.failures() == 0 || maxWorkMillis > request.leftMillis() / SLOW_ATTEMPT_PARTS);
+        && (setbacks.failures() == 0 || times.maxWorkMillis() > request.leftMillis() / SLOW_ATTEMPT_PARTS);
   }
 
   /** Whether it has spilled, and a further attempt would not end in its time. */
   boolean lacksTimeForRetry(EventContext context) {
-    return isSlowForItsSize() && maxWorkMillis > leftMillis(context);
+    return isSlowForItsSize() && times.maxWorkMillis() > leftMillis(context);
   }
 
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */

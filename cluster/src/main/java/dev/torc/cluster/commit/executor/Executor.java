@@ -313,7 +313,7 @@ public final class Executor {
   }
 
   private Round<Execution> roundAside(Execution execution, EventContext context) {
-    var pieces = Optional.of(execution.pieceWriter(context));
+    var pieces = Optional.of(execution.levels.pieceWriter(execution.keys(), context));
     var aside = new Round<>(List.of(execution.job()), setting(context), new CopyCache(),
         new Lane(true, execution.asideMillis(context), pieces, execution.awaitsReplicas()))
         .withKilled(execution.killed);
@@ -554,13 +554,14 @@ public final class Executor {
           ? Collections.<Key>emptySet()
           : new LinkedHashSet<>(
               group.keys().stream().filter(it -> !it.writes().isEmpty()).map(KeyResult::key).toList());
-      for (int i = 0; i < job.keys().size() && refusal.isEmpty(); i++) {
+      int tested = levels.areSurelyReached(job.keys(), context) ? 0 : job.keys().size();
+      for (int i = 0; i < tested && refusal.isEmpty(); i++) {
         var key = job.keys().get(i);
         refusal = levels.refusal(key, context.place(key), written.contains(key), context);
       }
       for (var place : group.packed().quorums()) {
         refusal = refusal
-            .or(() -> LevelCheck.unreachable(place, job.id().packedLevel(), job.id().request.onlyReads(), context));
+            .or(() -> LevelCheck.unreachable(place, job.id().levels.packed(), job.id().request.onlyReads(), context));
       }
       refusal.ifPresent(refused -> job.id().refuse(refused, context));
       any |= refusal.isPresent();

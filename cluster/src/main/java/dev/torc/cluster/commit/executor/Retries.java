@@ -127,7 +127,7 @@ final class Retries {
     var holders = votes.done.keySet().stream().filter(node -> votes.done.get(node).replyOf(id).isPresent()).toList();
     if (!holders.isEmpty()) {
       var done = votes.done.get(holders.getFirst());
-      var level = execution.strictestLevel();
+      var level = execution.levels.strictest();
       if (level.isMajority() || (done.places().isEmpty() ? draft.places : done.places()).stream()
           .allMatch(place -> LevelCheck.isReached(level, place, holders::contains, context.ring()))) {
         answerAgain(execution, done.replyOf(id).orElseThrow(), context);

@@ -63,6 +63,12 @@ public record KeyLevels(ChosenLevels chosen, boolean onlyReads, List<Key> declar
     return levels;
   }
 
+  /** Whether none of these keys can have a {@link #refusal}. It is known without a look at each of many keys. */
+  public boolean areSurelyReached(List<Key> keys, EventContext context) {
+    return chosen.isMajority() && keys.size() > ring.members().size()
+        && ring.members().stream().allMatch(member -> context.isLive(member.id()));
+  }
+
   /**
    * The refusal if a level of the key cannot be reached.
    *

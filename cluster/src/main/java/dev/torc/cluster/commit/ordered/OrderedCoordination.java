@@ -291,7 +291,7 @@ public final class OrderedCoordination extends Coordination {
     if (once != null && once.deadlineMillis() <= context.now().wallMillis()) {
       return Optional.of(new Outcome.Refused(Outcome.Reason.BUSY, "the deadline has passed by this node's clock"));
     }
-    for (var key : keys) {
+    for (var key : levels.areSurelyReached(keys, context) ? List.<Key>of() : keys) {
       var refusal = levels.refusal(key, context.place(key), true, context);
       if (refusal.isPresent()) {
         return Optional.of(refusal.get());

@@ -44,6 +44,18 @@ class BatchCostTest {
     return requests / (requests - wan.count(Effect.Event.STRONG_JOINED));
   }
 
+  /** An open batch needs a majority of each key. So a key must not depend on the nodes of an unrelated one. */
+  @Test
+  void independentWritesShareABatchOnlyWithTheSameReplicas() {
+    var pipelines = new Pipelines(6, 1, true);
+    var sent = pipelines.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare);
+    var result = pipelines.run(pipelines.connect(0).atClusterPort(), "SET k%d 1"::formatted);
+
+    assertThat(result.replies()).containsOnly("+OK");
+    assertThat(sent.stream().map(effect -> ((BatchStep.Prepare) SimNode.stepOf(effect).orElseThrow()).batch()))
+        .anyMatch(batch -> batch.replies().size() > 1).allMatch(batch -> batch.header().voters().size() == 3);
+  }
+
   /** Each of these effects goes to another thread, and its answer comes back. */
   @Test
   void theEventLoopsHandOffOneRoundAndThreeVotes() {
