@@ -29,6 +29,8 @@ final class Leases {
   private static final long MAX_MILLIS = 5_000;
   /** An anchor stays contended for this time after its last refusal or lease. */
   private static final long CONTENDED_MILLIS = 3_000;
+  /** The lease of a slow commit lasts longer by so many such commits, so that it outlasts a failed attempt. */
+  private static final int SPARE_COMMITS = 3;
   /** An outcome may come before its vote, or never. So the oldest bids are dropped. */
   private static final int MAX_BIDS = 1_024;
 
@@ -74,8 +76,10 @@ final class Leases {
       return;
     }
     long millis = Math.min(voted.bid.leaseMillis(), MAX_MILLIS);
-    if (now.steadyMillis() - voted.atMillis <= millis) {
-      var lease = new Lease(voted.bid.executor(), now.steadyMillis() + millis);
+    long tookMillis = now.steadyMillis() - voted.atMillis;
+    if (tookMillis <= millis) {
+      var lease = new Lease(voted.bid.executor(),
+          now.steadyMillis() + millis + Math.min(millis, SPARE_COMMITS * tookMillis));
       for (var part : locked) {
         if (contendedUntilMillis.replace(part.anchor(), lease.untilMillis + CONTENDED_MILLIS) != null) {
           byAnchor.put(part.anchor(), lease);

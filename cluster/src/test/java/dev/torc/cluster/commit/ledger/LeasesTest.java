@@ -87,8 +87,17 @@ class LeasesTest {
 
   @Test
   void aLeaseEndsIfItsHolderStopsAsking() {
-    run(ASKING, 1, Verdict.COMMITTED);
+    run(ASKING, 0, Verdict.COMMITTED);
     run(new Bid(HOLDER, true, 0), LEASE_MILLIS - 1, Verdict.COMMITTED);
+    assertThat(prepare(RIVAL)).isEqualTo(refusalFor(HOLDER));
+    ledger.nowMillis++;
+    assertThat(prepare(RIVAL)).isEqualTo(YES);
+  }
+
+  @Test
+  void theLeaseOfASlowCommitLastsUpToTwiceAsLong() {
+    run(ASKING, LEASE_MILLIS / 2, Verdict.COMMITTED);
+    ledger.nowMillis += 2 * LEASE_MILLIS - 1;
     assertThat(prepare(RIVAL)).isEqualTo(refusalFor(HOLDER));
     ledger.nowMillis++;
     assertThat(prepare(RIVAL)).isEqualTo(YES);
