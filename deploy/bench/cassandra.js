@@ -72,15 +72,15 @@ async function fetchJars() {
     + '<root level="WARN"><appender-ref ref="out"/></root></configuration>');
 }
 
-/** The log is synced every second, as Torc's is. Cassandra 5.0 needs Java 11 or 17, which CASSANDRA_JAVA names. */
+/** Each write is synced, as in Torc. Cassandra 5.0 needs Java 11 or 17, which CASSANDRA_JAVA names. */
 function startNode(number, [port, peerPort], cacheMib) {
   const [host, directory] = [`127.0.0.${number}`, work(`cassandra${number}`)];
   fs.mkdirSync(directory);
   fs.writeFileSync(`${directory}/cassandra.yaml`, JSON.stringify({
     cluster_name: 'bench', partitioner: 'Murmur3Partitioner', endpoint_snitch: 'SimpleSnitch', auto_bootstrap: false,
     num_tokens: 1, initial_token: `${BigInt(number - 2) * 6n * 10n ** 18n}`, listen_address: host, rpc_address: host,
-    storage_port: peerPort, native_transport_port: port, commitlog_sync: 'periodic',
-    commitlog_sync_period: '1000ms', file_cache_enabled: true, file_cache_size: `${cacheMib}MiB`,
+    storage_port: peerPort, native_transport_port: port, commitlog_sync: 'batch',
+    file_cache_enabled: true, file_cache_size: `${cacheMib}MiB`,
     read_request_timeout: '30s', write_request_timeout: '30s', native_transport_timeout: '30s',
     seed_provider: [{
       class_name: 'org.apache.cassandra.locator.SimpleSeedProvider',
