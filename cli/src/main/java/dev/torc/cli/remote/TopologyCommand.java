@@ -80,7 +80,7 @@ public final class TopologyCommand extends ChangeCommand {
   /** Decides without the council. */
   @Command(name = "recover", mixinStandardHelpOptions = true, sortOptions = false,
       description = "Has one node decide alone, because a majority of the council is lost for good. "
-          + "The lost nodes must be off.")
+          + "The lost nodes must be off. If slots would lose writes, it needs --force.")
   static final class Recover extends ChangeCommand {
     @Option(names = "--lost", paramLabel = "NODE,...",
         description = "The names of the lost nodes. None if all are back, but with empty disks.")

@@ -21,6 +21,7 @@ import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.topology.TopologyEffect.Declined;
 import dev.torc.cluster.topology.TopologyEffect.Ended;
 import dev.torc.cluster.topology.TopologyEffect.Follow;
 import dev.torc.cluster.topology.TopologyEffect.Recovered;
@@ -274,6 +275,10 @@ public final class Agreement {
     var dead = topology.members().stream().filter(TopologyMember::isDead).map(TopologyMember::id)
         .filter(node -> !node.equals(self) && !isLive(node)).toList();
     var recovery = ForcedTopology.of(topology, loss.withLost(dead).withEmptied(emptied), new Seat(self, votes.seat()));
+    if (recovery.slotsInDoubt() > 0 && !loss.isAccepted()) {
+      effects.add(new Declined(id, recovery.slotsInDoubt()));
+      return;
+    }
     follow(recovery.topology(), effects);
     recovery.topology().members().stream().map(TopologyMember::id).filter(node -> !node.equals(self))
         .forEach(node -> effects.add(new Send(node, new Chosen(recovery.topology()))));

@@ -37,10 +37,12 @@ public record CouncilState(int seats, List<NodeId> down, List<NodeId> voteless) 
     String away = names(down, name, ", ") + (down.size() == 1 ? " is" : " are") + " down";
     String cause = down.isEmpty() ? withoutVote : voteless.isEmpty() ? away : away + ", and " + withoutVote;
     String remedy = down.isEmpty()
-        ? "Run: torc topology recover"
+        ? "If the former disks still exist, start the nodes with them. Otherwise run: torc topology recover"
         : "Start the nodes that are down"
-            + (isMajority(seats - voteless.size()) ? "" : ", and run torc topology recover")
-            + ". If they are lost for good, run: torc topology recover --lost " + names(down, name, ",");
+            + (isMajority(seats - voteless.size())
+                ? ""
+                : ", and the others with their former disks. Without those disks, run torc topology recover")
+            + ". If the nodes are lost for good, run: torc topology recover --lost " + names(down, name, ",");
     return Optional
         .of("the council cannot vote, so users and nodes cannot change: of its " + seats + " members, " + cause
             + ". " + remedy);

@@ -36,14 +36,15 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
    * @param lost members that do not return
    * @param emptied members that have returned without their data
    * @param counts each N that keys may have; 0 for that of the cluster
+   * @param isAccepted whether the operator gives up acknowledged writes. Otherwise no slot may be in doubt
    */
-  public record Loss(List<NodeId> lost, List<NodeId> emptied, List<Integer> counts) {
+  public record Loss(List<NodeId> lost, List<NodeId> emptied, List<Integer> counts, boolean isAccepted) {
     Loss withLost(List<NodeId> more) {
-      return new Loss(Stream.concat(lost.stream(), more.stream()).toList(), emptied, counts);
+      return new Loss(Stream.concat(lost.stream(), more.stream()).toList(), emptied, counts, isAccepted);
     }
 
     Loss withEmptied(List<NodeId> more) {
-      return new Loss(lost, Stream.concat(emptied.stream(), more.stream()).toList(), counts);
+      return new Loss(lost, Stream.concat(emptied.stream(), more.stream()).toList(), counts, isAccepted);
     }
 
     private boolean hasMajorityOf(Holders owners) {

@@ -34,4 +34,7 @@ public sealed interface TopologyEffect {
    * @param slotsInDoubt how many slots may have lost writes
    */
   record Recovered(long change, int slotsInDoubt) implements TopologyEffect {}
+
+  /** A recovery has changed nothing, because slots would lose writes, and the operator has not accepted that. */
+  record Declined(long change, int slotsInDoubt) implements TopologyEffect {}
 }

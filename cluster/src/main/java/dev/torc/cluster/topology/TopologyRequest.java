@@ -1,5 +1,6 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import java.util.Optional;
@@ -23,6 +24,12 @@ public record TopologyRequest(OperatorChange change, Optional<Member> newcomer, 
   public sealed interface Result {
     static Result of(TopologyEffect.Ended ended) {
       return ended.isDone() ? new Made(Optional.empty()) : new Unanswered();
+    }
+
+    static Result of(TopologyEffect.Declined declined) {
+      return new Refused(declined.slotsInDoubt() + " of " + Slot.COUNT + " slots may lose acknowledged writes for good,"
+          + " because most of their replicas are lost or have empty disks. If their data still exists, start the nodes"
+          + " with it instead", true);
     }
 
     /**

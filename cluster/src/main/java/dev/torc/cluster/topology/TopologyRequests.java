@@ -95,7 +95,7 @@ public final class TopologyRequests {
         : agreement.recover(id, recovery.loss, CHANGE_MILLIS - SURVEY_MILLIS, now);
   }
 
-  /** The shell has reached the {@link TopologyEffect.Ended} or {@link TopologyEffect.Recovered} of this change. */
+  /** The shell has reached the effect that ends this change, such as {@link TopologyEffect.Ended}. */
   public List<TopologyEffect> onResult(long change, Result result, Moment now) {
     var next = waiting.remove(change);
     return next == null ? List.of() : next.apply(result, now);

@@ -107,6 +107,7 @@ class TopologyScaleTest {
         }
         case TopologyEffect.Recovered recovered -> {
         }
+        case TopologyEffect.Declined declined -> throw new AssertionError(declined);
       }
     }
   }

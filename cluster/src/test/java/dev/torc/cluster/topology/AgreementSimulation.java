@@ -118,6 +118,7 @@ final class AgreementSimulation {
             }
           }
           case TopologyEffect.Ended ended -> onEnded(ended);
+          case TopologyEffect.Declined declined -> throw new AssertionError(declined);
           case TopologyEffect.Recovered recovered -> throw new IllegalStateException("no operator asked for that");
         }
       }

@@ -117,9 +117,32 @@ class AgreementTest {
     var removed = new OperatorChange.Stand(new NodeId(3), Standing.DEAD).on(council(List.of()).get(self).topology());
     var survivor = new Agreement(self, removed.orElseThrow(), AcceptorState.none(Seat.ofFounder(self).number()),
         new SplittableRandom(1));
-    var loss = new ForcedTopology.Loss(List.of(new NodeId(2)), List.of(), List.of(0));
+    var loss = new ForcedTopology.Loss(List.of(new NodeId(2)), List.of(), List.of(0), true);
 
     assertThat(survivor.recover(7, loss, 0, new Moment(0, 0))).contains(new TopologyEffect.Recovered(7, Slot.COUNT));
+  }
+
+  @Test
+  void aRecoveryThatWouldLoseWritesChangesNothingUnlessTheLossIsAccepted() {
+    var self = new NodeId(1);
+    var present = TopologyExamples.cluster(3, 3);
+    var survivor = new Agreement(self, present, AcceptorState.none(Seat.ofFounder(self).number()),
+        new SplittableRandom(1));
+    var loss = new ForcedTopology.Loss(List.of(new NodeId(2), new NodeId(3)), List.of(), List.of(0), false);
+
+    assertThat(survivor.recover(7, loss, 0, new Moment(0, 0))).contains(new TopologyEffect.Declined(7, Slot.COUNT))
+        .noneMatch(TopologyEffect.Follow.class::isInstance);
+    assertThat(survivor.topology()).isEqualTo(present);
+  }
+
+  @Test
+  void aRecoveryThatLosesNoWriteNeedsNoAcceptance() {
+    var self = new NodeId(2);
+    var survivor = new Agreement(self, TopologyExamples.cluster(2, 2),
+        AcceptorState.none(Seat.ofFounder(self).number()), new SplittableRandom(1));
+    var loss = new ForcedTopology.Loss(List.of(new NodeId(1)), List.of(), List.of(0), false);
+
+    assertThat(survivor.recover(7, loss, 0, new Moment(0, 0))).contains(new TopologyEffect.Recovered(7, 0));
   }
 
   @Test
@@ -127,8 +150,9 @@ class AgreementTest {
     var self = new NodeId(1);
     var survivor = new Agreement(self, TopologyExamples.cluster(5, 5),
         AcceptorState.none(Seat.ofFounder(self).number()), new SplittableRandom(1));
-    survivor.recover(6, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), 0, new Moment(0, 0));
-    var loss = new ForcedTopology.Loss(LongStream.of(2, 3, 4, 5).mapToObj(NodeId::new).toList(), List.of(), List.of(0));
+    survivor.recover(6, new ForcedTopology.Loss(List.of(), List.of(), List.of(0), true), 0, new Moment(0, 0));
+    var loss = new ForcedTopology.Loss(LongStream.of(2, 3, 4, 5).mapToObj(NodeId::new).toList(), List.of(), List.of(0),
+        true);
 
     assertThat(survivor.recover(7, loss, 0, new Moment(0, 0))).contains(new TopologyEffect.Recovered(7, Slot.COUNT));
   }
@@ -137,7 +161,8 @@ class AgreementTest {
   void aRollCallFindsTheMembersThatHaveLostTheirVotes() {
     assertThat(rollCall(council(List.of(2L)), 3).trouble(AgreementTest::name)).isEmpty();
     assertThat(rollCall(council(List.of(2L, 3L)), 3).trouble(AgreementTest::name)).get().asString()
-        .endsWith("of its 3 members, n2, n3 have lost the votes with the disk. Run: torc topology recover");
+        .endsWith("of its 3 members, n2, n3 have lost the votes with the disk. If the former disks still exist, start"
+            + " the nodes with them. Otherwise run: torc topology recover");
     assertThat(rollCall(council(List.of(2L)), 2).trouble(AgreementTest::name)).get().asString()
         .contains("n3 is down, and n2 has lost the votes").endsWith("torc topology recover --lost n3");
   }
@@ -177,7 +202,8 @@ class AgreementTest {
     var node = new NodeId(id);
     var effects = new ArrayList<TopologyEffect>();
     deliver(node,
-        nodes.get(node).recover(7, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), 10_000, new Moment(0, 0)),
+        nodes.get(node).recover(7, new ForcedTopology.Loss(List.of(), List.of(), List.of(0), true), 10_000,
+            new Moment(0, 0)),
         nodes, effects);
     deliver(node, nodes.get(node).onTick(new Moment(100, 100)), nodes, effects);
     return effects.stream().filter(it -> it instanceof TopologyEffect.Ended ended && ended.change() == 7

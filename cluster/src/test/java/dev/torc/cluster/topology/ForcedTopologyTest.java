@@ -20,7 +20,8 @@ class ForcedTopologyTest {
 
   private static ForcedTopology recovery(Topology present, int survivor, Integer... lost) {
     return ForcedTopology.of(present,
-        new ForcedTopology.Loss(List.of(lost).stream().map(TopologyExamples::node).toList(), List.of(), List.of(0)),
+        new ForcedTopology.Loss(List.of(lost).stream().map(TopologyExamples::node).toList(), List.of(), List.of(0),
+            true),
         new Seat(node(survivor), 77));
   }
 
@@ -59,10 +60,10 @@ class ForcedTopologyTest {
   @Test
   void emptiedMembersAndKeysWithFewerReplicasCountInTheDoubt() {
     var seat = new Seat(node(3), 77);
-    var both = new ForcedTopology.Loss(List.of(node(1)), List.of(node(2)), List.of(0));
+    var both = new ForcedTopology.Loss(List.of(node(1)), List.of(node(2)), List.of(0), true);
     assertThat(ForcedTopology.of(cluster(3, 3), both, seat).slotsInDoubt()).isEqualTo(Slot.COUNT);
     assertThat(ForcedTopology.of(cluster(3, 3), both, seat).topology().member(node(2)).orElseThrow().isIn()).isTrue();
-    var single = new ForcedTopology.Loss(List.of(node(1)), List.of(), List.of(0, 1));
+    var single = new ForcedTopology.Loss(List.of(node(1)), List.of(), List.of(0, 1), true);
     assertThat(ForcedTopology.of(cluster(3, 3), single, seat).slotsInDoubt()).isBetween(Slot.COUNT / 4, Slot.COUNT / 2);
   }
 
@@ -72,7 +73,8 @@ class ForcedTopologyTest {
     for (int replicas : List.of(2, 3, 5)) {
       var present = cluster(6, replicas);
       for (var counts : List.of(List.of(0), List.of(0, 3), List.of(0, 4), List.of(0, 5))) {
-        var forced = ForcedTopology.of(present, new ForcedTopology.Loss(lost, List.of(), counts), new Seat(node(3), 7));
+        var forced = ForcedTopology.of(present, new ForcedTopology.Loss(lost, List.of(), counts, true),
+            new Seat(node(3), 7));
         long unsafe = IntStream.range(0, Slot.COUNT).filter(slot -> counts.stream().anyMatch(count -> mayMiss(
             present.owners().of(slot).first(count), forced.topology().owners().of(slot).first(count), lost))).count();
         assertThat(unsafe).as("N %d with %s", replicas, counts).isEqualTo(forced.slotsInDoubt());

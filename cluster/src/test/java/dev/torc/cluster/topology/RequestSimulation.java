@@ -134,6 +134,7 @@ final class RequestSimulation {
           case TopologyEffect.SaveVotes save -> votes = save.votes();
           case TopologyEffect.Follow follow -> follow(follow.topology());
           case TopologyEffect.Ended ended -> perform(requests.onResult(ended.change(), Result.of(ended), now()));
+          case TopologyEffect.Declined declined -> throw new AssertionError(declined);
           case TopologyEffect.Recovered it ->
             perform(requests.onResult(it.change(), new Result.Recovered(it.slotsInDoubt()), now()));
         }
@@ -305,7 +306,7 @@ final class RequestSimulation {
     var by = asked();
     long known = running().stream().filter(it -> by.stored.hasMember(it.id)).mapToLong(it -> it.stored.epoch()).max()
         .orElseThrow();
-    var loss = new ForcedTopology.Loss(lost(by.stored).stream().limit(maxNamed).toList(), List.of(), counts);
+    var loss = new ForcedTopology.Loss(lost(by.stored).stream().limit(maxNamed).toList(), List.of(), counts, true);
     by.requests.recover(loss, by.awaited(loss.toString()).andThen(result -> check(
         !(result instanceof Result.Recovered) || by.stored.epoch() > known + 1_000,
         "a recovery continues the latest epoch of the survivors")), now());

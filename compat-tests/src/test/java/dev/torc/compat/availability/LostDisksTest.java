@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 class LostDisksTest {
   private static final int KEYS = 100;
   private static final Duration PATIENCE = Duration.ofSeconds(120);
-  private static final String STATE = "n2, n3 have lost the votes with the disk. Run: torc topology recover";
+  private static final String STATE = "n2, n3 have lost the votes with the disk. If the former disks still exist,"
+      + " start the nodes with them. Otherwise run: torc topology recover";
   private static final String REMEDY = "torc topology accept-loss";
   private static final String LOSS = "16384 of 16384 slots may lack acknowledged writes, because data of ";
   private static final List<String> REFUSED = List.of("GET key0", "KV.GET key0 LEVEL ONE", "KV.GET key0 LEVEL SLOPPY",
@@ -76,7 +77,11 @@ class LostDisksTest {
       var port = Integer.toString(cluster.port(0));
       assertThat(Torc.run("status", "--port", port).out()).contains(STATE);
       assertThat(cluster.metrics(0)).contains("torc_council_lost 1");
-      assertThat(Torc.run("topology", "recover", "--port", port).out())
+      var unforced = Torc.run("topology", "recover", "--port", port);
+      assertThat(unforced.exit()).isEqualTo(1);
+      assertThat(unforced.err()).contains("16384 of 16384 slots may lose acknowledged writes", "With --force");
+      assertThat(cluster.metrics(0)).contains("torc_council_lost 1");
+      assertThat(Torc.run("topology", "recover", "--force", "--port", port).out())
           .endsWith("16384 of 16384 slots may have lost writes\n");
       assertThat(socket.call("ACL", "DELUSER", "ann")).isEqualTo(1L);
       assertThat(cluster.metrics(0)).contains("torc_council_lost 0");
@@ -123,7 +128,7 @@ class LostDisksTest {
   }
 
   private static boolean isReady(Cluster cluster) {
-    return health(cluster).equals("200 ready\n");
+    return health(cluster).startsWith("200 ready\n");
   }
 
   private static String health(Cluster cluster) {

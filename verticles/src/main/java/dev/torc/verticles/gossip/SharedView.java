@@ -193,9 +193,9 @@ public final class SharedView {
         result -> context.runOnContext(back -> callback.accept(result))));
   }
 
-  /** Has this node decide alone, because the council is lost. */
-  public void recover(List<NodeId> lost, Context context, Consumer<TopologyRequest.Result> callback) {
-    onWorker(() -> receiver.topologies.recover(lost,
+  /** Has this node decide alone, because the council is lost. Only a forced recovery may lose writes. */
+  public void recover(List<NodeId> lost, boolean isForced, Context context, Consumer<TopologyRequest.Result> callback) {
+    onWorker(() -> receiver.topologies.recover(lost, isForced,
         result -> context.runOnContext(back -> callback.accept(result))));
   }
 

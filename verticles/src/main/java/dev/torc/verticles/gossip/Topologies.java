@@ -263,16 +263,16 @@ public final class Topologies {
   }
 
   /** Decides alone if the council cannot. The operator says that the lost nodes will not return. */
-  void recover(List<NodeId> lost, Consumer<TopologyRequest.Result> result) {
-    afterDetection(lost, () -> recoverNow(lost, result));
+  void recover(List<NodeId> lost, boolean isForced, Consumer<TopologyRequest.Result> result) {
+    afterDetection(lost, () -> recoverNow(lost, isForced, result));
   }
 
-  private void recoverNow(List<NodeId> lost, Consumer<TopologyRequest.Result> result) {
+  private void recoverNow(List<NodeId> lost, boolean isForced, Consumer<TopologyRequest.Result> result) {
     if (agreement == null) {
       result.accept(new TopologyRequest.Result.Refused("the cluster is forming"));
       return;
     }
-    requests.recover(new ForcedTopology.Loss(lost, rollCall.emptied(), counts()), made -> {
+    requests.recover(new ForcedTopology.Loss(lost, rollCall.emptied(), counts(), isForced), made -> {
       if (made instanceof TopologyRequest.Result.Recovered recovered) {
         LOG.warn("an operator has recovered the cluster{}; {} slots may have lost writes",
             lost.isEmpty() ? "" : " without " + lost.stream().map(this::name).toList(), recovered.slotsInDoubt());
@@ -294,6 +294,7 @@ public final class Topologies {
           case TopologyEffect.Ended ended -> end(ended.change(), TopologyRequest.Result.of(ended));
           case TopologyEffect.Recovered recovered -> end(recovered.change(),
               new TopologyRequest.Result.Recovered(recovered.slotsInDoubt()));
+          case TopologyEffect.Declined declined -> end(declined.change(), TopologyRequest.Result.of(declined));
         }
       }
     } catch (EngineException failed) {
@@ -309,6 +310,8 @@ public final class Topologies {
     } else if (effect instanceof TopologyEffect.Recovered recovered) {
       end(recovered.change(), new TopologyRequest.Result.Refused(
           "the recovery takes effect when the disk of this node accepts writes again"));
+    } else if (effect instanceof TopologyEffect.Declined declined) {
+      end(declined.change(), TopologyRequest.Result.of(declined));
     }
   }
 

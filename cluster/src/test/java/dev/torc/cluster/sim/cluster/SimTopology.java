@@ -150,7 +150,8 @@ public final class SimTopology {
 
   /** An operator has this node decide alone, if the council cannot decide any more. */
   public void recover() {
-    perform(agreement.recover(BY_ITSELF, new ForcedTopology.Loss(List.of(), List.of(), cluster.replicaCounts().inUse()),
+    perform(agreement.recover(BY_ITSELF,
+        new ForcedTopology.Loss(List.of(), List.of(), cluster.replicaCounts().inUse(), true),
         CHANGE_MILLIS,
         node.moment()));
   }
@@ -174,6 +175,7 @@ public final class SimTopology {
         }
         case TopologyEffect.Ended ended -> {
         }
+        case TopologyEffect.Declined declined -> throw new AssertionError(declined);
         case TopologyEffect.Recovered recovered ->
           node.onRequest(Clients.NO_CLIENT, new Request.AcceptLoss(node.proof().unproven().ranges()));
       }

@@ -143,6 +143,7 @@ final class Topologies {
         case TopologyEffect.Follow follow -> follow(follow.topology());
         case TopologyEffect.Ended ended ->
           Optional.ofNullable(waiting.remove(ended.change())).ifPresent(then -> then.accept(ended.isDone()));
+        case TopologyEffect.Declined declined -> throw new AssertionError(declined);
         case TopologyEffect.Recovered recovered -> throw new AssertionError(recovered);
       }
     }

@@ -81,20 +81,25 @@ public final class TopologyCommands {
     if (command.verb() == KvCommand.TopologyVerb.CANSTOP) {
       reply.accept(canStop(nodes, shared.current()));
     } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
-      shared.recover(nodes, context, Scopes.nextStep(result -> conclude(result, true, reply)));
+      boolean isForced = command.isForced() || hasOnlyForce(command, members);
+      shared.recover(nodes, isForced, context, Scopes.nextStep(result -> conclude(result, isForced, reply)));
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst()), command.isForced(), reply);
     }
   }
 
-  /** Each name once. The names of a recovery are optional, so a lone FORCE is a name only if a member has it. */
+  /** The names of a recovery are optional, so a lone FORCE is a name only if a member has it. */
+  private static boolean hasOnlyForce(KvCommand.Topology command, List<Member> members) {
+    return !command.isForced() && command.node().isWord("FORCE")
+        && members.stream().noneMatch(member -> member.name().equals(command.node().text()));
+  }
+
+  /** Each name once. */
   private static List<String> names(KvCommand.Topology command, List<Member> members) {
     var text = command.node().text();
-    boolean isOption = !command.isForced() && command.node().isWord("FORCE")
-        && members.stream().noneMatch(member -> member.name().equals(text));
     return switch (command.verb()) {
       case PACE -> List.of();
-      case RECOVER -> text.isEmpty() || isOption ? List.of() : listed(text);
+      case RECOVER -> text.isEmpty() || hasOnlyForce(command, members) ? List.of() : listed(text);
       case CANSTOP -> listed(text);
       default -> List.of(text);
     };
