@@ -11,7 +11,6 @@ import dev.torc.cluster.path.order.OrderedSizes;
 import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.order.ProgramWork;
 import dev.torc.cluster.path.order.Waits;
-import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -134,14 +133,18 @@ public final class KeyCommands {
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
   private void onError(CommandCall call, CommandPath.Ordered path, Outcome error, Line.Place place) {
-    Action merge = () -> merged.run(call.command(), call.by(), place::answer, Optional.empty());
     if (path == CommandPath.Ordered.ELSE_PLAIN && error instanceof Outcome.Refused) {
-      plain.run(call.command(), call.by(), place::answer, merge);
+      plain.run(call.command(), call.by(), place::answer,
+          () -> merged.run(call.command(), call.by(), place::answer, Optional.empty()));
     } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused
         && (refused.reason() == Outcome.Reason.READ_LEVEL || refused.reason() == Outcome.Reason.WRITE_LEVEL)
         && !keys(call.command(), call.by().database()).stream().allMatch(requests::reachesMajority)) {
-      requests.onMergedWithoutMajority();
-      merge.run();
+      merged.run(call.command(), call.by(), reply -> {
+        if (!(reply instanceof RespValue.Error)) {
+          requests.onMergedWithoutMajority();
+        }
+        place.answer(reply);
+      }, Optional.empty());
     } else {
       place.fail(error);
     }

@@ -226,9 +226,18 @@ class NoReplicaTest {
     schedule.pass(2_000);
     assertThat(Stream.of("HGET a f", "GET a", "MGET a", "EXISTS a").map(line -> call(line).getFirst()))
         .allMatch(reply -> reply.startsWith("-CLUSTERDOWN"));
-    assertThat(schedule.count(Effect.Event.MERGED_WITHOUT_MAJORITY)).isOne();
+    assertThat(schedule.count(Effect.Event.MERGED_WITHOUT_MAJORITY)).as("a refused command has not merged").isZero();
     assertThat(schedule.send(other, Asked.read(Schedule.key("a"), Level.SLOPPY)).reply()).isEqualTo("nil");
     assertThat(call("SET a new", "GET a")).containsExactly("+OK", "$3 new");
+  }
+
+  @Test
+  void aCommandThatMergesWithoutAMajorityIsCounted() {
+    call("HSET a f v");
+    IntStream.of(replicas).skip(1).forEach(node -> schedule.cluster.node(node).stop(false));
+    schedule.pass(2_000);
+    assertThat(call("HSET a g w")).containsExactly(":1");
+    assertThat(schedule.count(Effect.Event.MERGED_WITHOUT_MAJORITY)).isOne();
   }
 
   private List<String> call(String... lines) {
