@@ -154,9 +154,15 @@ public sealed interface Outcome {
      * @param inSync whether it holds all that the other answers contain, and nothing that one of them has superseded.
      *   Of a collection, it must also have the same elements as most replicas of its version
      * @param error why an answer is missing; otherwise empty
+     * @param outline stands for a record whose values are large; otherwise empty
      */
     public record Copy(NodeId node, boolean isUp, Optional<VersionVector> version, Optional<StoredRecord> record,
-        boolean inSync, String error) {}
+        boolean inSync, String error, Optional<StoredRecord> outline) {
+      public Copy(NodeId node, boolean isUp, Optional<VersionVector> version, Optional<StoredRecord> record,
+          boolean inSync, String error) {
+        this(node, isUp, version, record, inSync, error, Optional.empty());
+      }
+    }
   }
 
   /**

@@ -148,7 +148,7 @@ class ConfirmTranscriptTest extends Transcript {
     answer(SECOND, 4, new StoreAnswer.Seen(NEW, Summary.NONE));
     says(answer(THIRD, 1 + THIRD, failed(Cause.DISK, "the disk fails")), explained(
         new Copy(SELF, true, Optional.of(OLD.version()), Optional.of(OLD), false, ""),
-        new Copy(REPLICAS.get(SECOND), true, Optional.of(NEW.version()), Optional.empty(), true, ""),
+        new Copy(REPLICAS.get(SECOND), true, Optional.of(NEW.version()), Optional.empty(), true, "", Optional.of(NEW)),
         new Copy(REPLICAS.get(THIRD), true, Optional.empty(), Optional.empty(), false, "the disk fails")));
     nothingIsOpen();
   }

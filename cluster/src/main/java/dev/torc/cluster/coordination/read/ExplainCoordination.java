@@ -24,7 +24,7 @@ import java.util.Optional;
  * The report of what each replica holds of a key, for an operator. Every live replica is asked. The report contains all
  * answers until the timeout. Nothing is merged or repaired. Of a large record, a replica only sends the version and the
  * number of siblings. The version does not cover the elements of a collection, so a second step asks for their
- * checksum.
+ * checksum. That step also brings the outline of a large record.
  */
 public final class ExplainCoordination extends Coordination {
   public static final int LARGE_BYTES = 1_024;
@@ -35,15 +35,20 @@ public final class ExplainCoordination extends Coordination {
    * @param checksum of the live elements
    */
   private record Report(Optional<VersionVector> version, Optional<StoredRecord> record, int siblings, long checksum,
-      String error) {
-    private static final Report NONE = new Report(Optional.empty(), Optional.empty(), 0, 0, "");
+      String error, Optional<StoredRecord> outline) {
+    private static final Report NONE = new Report(Optional.empty(), Optional.empty(), 0);
 
-    private Report withChecksum(long ofElements) {
-      return new Report(version, record, siblings, ofElements, error);
+    private Report(Optional<VersionVector> version, Optional<StoredRecord> record, int siblings) {
+      this(version, record, siblings, 0, "", Optional.empty());
+    }
+
+    private Report with(StoreAnswer.Seen seen) {
+      return new Report(version, record, siblings, seen.summary().checksum(), error,
+          record.isPresent() ? Optional.empty() : Optional.of(seen.record()));
     }
 
     private Report withError(String reason) {
-      return new Report(version, record, siblings, checksum, reason);
+      return new Report(version, record, siblings, checksum, reason, outline);
     }
 
     /** A large record does not show its type. */
@@ -94,10 +99,10 @@ public final class ExplainCoordination extends Coordination {
     int index = replicas.nodes().indexOf(replica);
     switch (answer.content()) {
       case StoreAnswer.Held held -> onRecord(index, new Report(Optional.of(held.record().version()),
-          Optional.of(held.record()), held.record().siblings().size(), 0, ""), context);
+          Optional.of(held.record()), held.record().siblings().size()), context);
       case StoreAnswer.HeldVersion held ->
-        onRecord(index, new Report(Optional.of(held.version()), Optional.empty(), held.siblings(), 0, ""), context);
-      case StoreAnswer.Seen seen -> complete(index, reports[index].withChecksum(seen.summary().checksum()), context);
+        onRecord(index, new Report(Optional.of(held.version()), Optional.empty(), held.siblings()), context);
+      case StoreAnswer.Seen seen -> complete(index, reports[index].with(seen), context);
       case StoreAnswer.Failed failed when failed.cause() == StoreAnswer.Cause.COUNTING
           && reports[index].version.isPresent() ->
         askForChecksum(index, context);
@@ -151,7 +156,7 @@ public final class ExplainCoordination extends Coordination {
       var one = reports[i];
       boolean isInSync = one.version.isPresent() && one.error.isEmpty() && hasLatestRecord(one)
           && hasUsualElements(one);
-      copies.add(new Copy(replicas.nodes().get(i), isUp[i], one.version, one.record, isInSync, one.error));
+      copies.add(new Copy(replicas.nodes().get(i), isUp[i], one.version, one.record, isInSync, one.error, one.outline));
     }
     finish(new Outcome.Explained(List.copyOf(copies)), context);
   }
