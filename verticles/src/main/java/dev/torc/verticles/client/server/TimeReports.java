@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.server;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
@@ -11,6 +12,7 @@ import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.meter.SlowCommand;
+import dev.torc.verticles.client.meter.SlowLog;
 import io.vertx.core.Vertx;
 import java.util.Comparator;
 import java.util.List;
@@ -41,22 +43,28 @@ public final class TimeReports {
   }
 
   void slowLogOfCluster(int count, User user, Vertx vertx, Consumer<RespValue> reply) {
-    ofCluster(count, vertx,
+    ofCluster(count, SlowLog.Order.LATEST, vertx,
         entries -> reply.accept(RespValue.array(entries.stream().map(it -> details(it, user)).toList())));
   }
 
-  /** The latest slow commands of all nodes. */
-  public void ofCluster(int count, Vertx vertx, Consumer<List<AtNode>> result) {
-    var question = Bytes.of(new ByteWriter(2).varint(count).toArray());
+  /** The first slow commands of all nodes. Before format 7, a node sends its latest ones for each order. */
+  public void ofCluster(int count, SlowLog.Order order, Vertx vertx, Consumer<List<AtNode>> result) {
+    var out = new ByteWriter(3).varint(count);
+    var question = Bytes.of((node.view().format() > Format.SIXTH ? out.u8(order.ordinal()) : out).toArray());
     Consumer<List<Bytes>> merge = answers -> result.accept(
         Stream.concat(Stream.of(answer(question)), answers.stream()).flatMap(TimeReports::entries)
-            .sorted(Comparator.comparingLong(it -> -it.entry.endedAtMillis())).limit(count).toList());
+            .sorted(Comparator.comparing(AtNode::entry, order.comparator())).limit(count).toList());
     node.clients().polls().ask(PeerMessage.Subject.SLOW_LOG, question, node.shared(), vertx, merge);
   }
 
-  /** The latest entries of this node, for the node that answers KV.SLOWLOG. */
+  /** The entries of this node, for the node that answers KV.SLOWLOG or serves the console. */
   public Bytes answer(Bytes question) {
-    var entries = node.meters().slowLog().latest(new ByteReader(question.array()).intVarint());
+    var in = new ByteReader(question.array());
+    int count = in.intVarint();
+    var entries = switch (in.remaining() > 0 ? in.oneOf(SlowLog.Order.values()) : SlowLog.Order.LATEST) {
+      case LATEST -> node.meters().slowLog().latest(count);
+      case SLOWEST -> node.meters().slowLog().slowest(count, node.wallMillis());
+    };
     return Bytes.of(new ByteWriter(256).text(node.config().name()).all(entries, SlowCommand::write).toArray());
   }
 

@@ -27,13 +27,31 @@ class SlowLogTest {
     assertThat(log.takes(slowNanos - 1, 0)).isFalse();
     for (int i = 0; i < log.mostEntries(); i++) {
       assertThat(log.takes(slowNanos, i)).isTrue();
-      log.add("ping", List.of(Bytes.of("PING")), SlowCommand.Times.of(1, 0, Spent.NOTHING, true), "a", Bytes.EMPTY, 0,
-          i);
+      add(log, slowNanos / 1_000, 0);
     }
     assertThat(log.takes(slowNanos, 99_000_000)).isFalse();
+    assertThat(log.takes(400 * slowNanos, 99_000_000)).as("a command that stands out").isTrue();
     assertThat(log.takes(slowNanos, 100_000_000)).isTrue();
     log.thresholdMicros(0);
     assertThat(log.takes(0, 99_000_000)).isTrue();
+  }
+
+  @Test
+  void theSlowestCommandOutlastsManyLaterOnesForFifteenMinutes() {
+    var log = new SlowLog();
+    add(log, 4_000_000, 0);
+    for (int i = 1; i <= 1_000; i++) {
+      add(log, 20_000 + i, i);
+    }
+    assertThat(log.slowest(2, 900_000)).extracting(it -> it.times().micros()).containsExactly(4_000_000L, 21_000L);
+    assertThat(log.slowest(1, 900_001)).extracting(it -> it.times().micros()).containsExactly(21_000L);
+    log.clear();
+    assertThat(log.slowest(10, 1_000)).isEmpty();
+  }
+
+  private static void add(SlowLog log, long micros, long nowMillis) {
+    log.add("ping", List.of(Bytes.of("PING")), SlowCommand.Times.of(micros, 0, Spent.NOTHING, true), "a", Bytes.EMPTY,
+        nowMillis, 0);
   }
 
   @Test
