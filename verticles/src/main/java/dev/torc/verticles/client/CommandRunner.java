@@ -121,6 +121,10 @@ public final class CommandRunner implements CommandHandler {
     this.settings = new SettingWaits(node, context, shell::isLive, scripts::readStored);
   }
 
+  public KeyCommands keys() {
+    return keys;
+  }
+
   /** Called once a second on one event loop of the node. */
   public void onSecond() {
     scripts.readStored(() -> {});
