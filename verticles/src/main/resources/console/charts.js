@@ -9,7 +9,8 @@ const GAP_SECONDS = 20;
 const HEIGHT = 112;
 const CHARTS = [
   { id: 'requests', title: 'Requests/s', lines: ['requests'], format: compact, help: 'Commands that nodes have answered' },
-  { id: 'latency', title: 'Latency p99 · p50', lines: ['p99', 'p50'], format: micros, help: 'From reading a command to answering it' },
+  { id: 'latency', title: 'Latency max · p99 · p50', lines: ['max', 'p99', 'p50'], format: micros, isLogarithmic: true,
+    help: 'From reading a command to answering it' },
   { id: 'errors', title: 'Errors/s', lines: ['errors'], format: compact, help: 'Commands that were answered with an error' },
   { id: 'disk', title: 'Disk', lines: ['disk'], format: bytes, help: 'The size of the data directories' },
   { id: 'hints', title: 'Hints', lines: ['hints'], format: compact, help: 'Writes that wait for a replica that has missed them' },
@@ -45,6 +46,7 @@ function rates(nodes) {
     ...Object.fromEntries(['requests', 'errors', 'repairs'].map(name => [name, sum(done.map(it => it[name]))])),
     p50: percentile(calls, 0.5),
     p99: percentile(calls, 0.99),
+    max: percentile(calls, 1),
     disk: sum(nodes.map(node => node.diskBytes)),
     hints: sum(nodes.filter(node => node.figures).map(node => node.figures.hints)),
   };
@@ -74,6 +76,21 @@ function shownTimes() {
   return [Math.min(samples[0]?.time ?? last, last - FIRST_SECONDS), last];
 }
 
+/** A line needs two values. So a value between two gaps is drawn as a point. */
+const lonePoints = (plot, line) => plot.data[line]
+  .flatMap((value, i, all) => value != null && all[i - 1] == null && all[i + 1] == null ? [i] : []);
+
+/** A spike may be a thousand times the usual latency, and both must be visible. */
+const LOGARITHMIC = {
+  distr: 3,
+  range: (_, least, most) => [10 ** Math.floor(Math.log10(least ?? 100)), 10 ** Math.ceil(Math.log10(1.1 * (most ?? 100)))],
+};
+const POWERS_OF_TEN = {
+  splits: (_, axis, least, most) => [0, 1, 2, 3, 4, 5, 6, 7, 8, 9].map(power => 10 ** power)
+    .filter(value => value >= least && value <= most),
+  filter: (_, all) => all,
+};
+
 function create(chart) {
   chart.value = html('output', { 'aria-live': 'off' }, '–');
   const area = html('div', { 'aria-hidden': 'true' });
@@ -86,14 +103,16 @@ function create(chart) {
     cursor: { y: false, drag: { x: false }, sync: { key: 'time' } },
     scales: {
       x: { range: shownTimes },
-      y: { range: (_, least, most) => [0, Math.max(1, most * 1.15)] },
+      y: chart.isLogarithmic ? LOGARITHMIC : { range: (_, least, most) => [0, Math.max(1, most * 1.15)] },
     },
     axes: [
       { ...axis, size: 22, gap: 7, space: 70, grid: { show: false }, values: (_, times) => times.map(time => clock(1000 * time)) },
-      { ...axis, size: 52, space: 24, grid: { stroke: colour('--line'), width: 1 }, values: (_, all) => all.map(chart.format) },
+      { ...axis, size: 52, space: 24, grid: { stroke: colour('--line'), width: 1 }, values: (_, all) => all.map(chart.format),
+        ...chart.isLogarithmic ? POWERS_OF_TEN : {} },
     ],
     series: [{}, ...chart.lines.map((_, i) =>
-      ({ stroke: colour(`--c${i}`), fill: i === 0 ? colour('--area') : undefined, width: 1.5, points: { show: false } }))],
+      ({ stroke: colour(`--c${i}`), fill: i === 0 ? colour('--area') : undefined, width: 1.5,
+        points: { show: false, filter: lonePoints, size: 5, fill: colour(`--c${i}`) } }))],
     hooks: { setCursor: [self => showValue(chart, self)] },
   }, [[], ...chart.lines.map(() => [])], area);
   new ResizeObserver(() => plot.setSize({ width: area.clientWidth, height: HEIGHT })).observe(area);

@@ -1,30 +1,33 @@
-// The key that the user has typed: its slot, and what each of its replicas holds.
-import { ask, byId, count, html, plural, repeat, update } from './page.js';
+// The key that the user has typed: its slot, what each of its replicas holds, and the beginning of a large value.
+import { ask, byId, bytes, count, html, plural, repeat, update } from './page.js';
 import { showKey } from './ring.js';
 
 const DATABASES = 16;
 const TYPING_MILLIS = 200;
 const REFRESH_MILLIS = 2_000;
+/** Elements can change without a new write of their key. */
+const CONTENT_MILLIS = 10_000;
+const UNITS = { string: 'byte', hash: 'field', set: 'member', zset: 'member', list: 'element', stream: 'entry' };
 const HELP = 'See its slot, its replicas and what each of them holds. Type other bytes in quotes: "a\\x00b".';
 
 const input = byId('key');
 const database = byId('database');
 let typing;
+/** The answer of the route "content", and for which key and which writes it stands. */
+let content = null;
 
-const query = () => input.value && `key?${new URLSearchParams({ name: input.value, db: database.value })}`;
+const query = () => input.value && `${new URLSearchParams({ name: input.value, db: database.value })}`;
 
-function sibling({ type, value, ttlMillis, writtenAtMillis, dot }) {
-  const details = [new Date(writtenAtMillis).toLocaleString('en-GB'),
+function sibling({ type, value, bytes: size, isLive, ttlMillis, writtenAtMillis, dot }) {
+  const details = [...isLive ? [type] : [], ...size == null ? [] : [bytes(size)],
+    new Date(writtenAtMillis).toLocaleString('en-GB'),
     ...ttlMillis == null ? [] : [`expires in ${count(Math.ceil(ttlMillis / 1000))} s`]];
-  return html('li', {}, value == null ? html('em', {}, type) : html('code', {}, value), ' ',
+  return html('li', {}, ...value != null ? [html('code', {}, value), ' '] : isLive ? [] : [html('em', {}, type), ' '],
     html('span', { class: 'help', title: `dot ${dot}` }, details.join(', ')));
 }
 
 function holding({ error, siblings }) {
-  if (error || !siblings?.length) {
-    return html('em', {}, error || (siblings ? 'nothing' : 'more than 1 kB, which is not shown'));
-  }
-  return html('ul', {}, ...siblings.map(sibling));
+  return error || !siblings?.length ? html('em', {}, error || 'nothing') : html('ul', {}, ...siblings.map(sibling));
 }
 
 function replica(copy) {
@@ -40,19 +43,49 @@ function describe({ slot, replicas }) {
     html('table', {}, html('tbody', {}, ...replicas.map(replica)))];
 }
 
+function describeContent({ type, size, rows, error }) {
+  if (size == null) {
+    return [html('p', { class: 'help' }, `No content: ${error}.`)];
+  }
+  const amount = `${count(size)} ${size === 1 ? UNITS[type] : `${UNITS[type].replace(/y$/, 'ie')}s`}`;
+  const isWhole = type === 'string' ? !rows?.[0].cells[0].isCut : rows?.length >= size;
+  const text = ({ text, isCut }) => html('td', { class: 'held' }, html('code', {}, text), isCut ? '…' : '');
+  const row = ({ cells, isCut }) => html('tr', {}, ...cells.map(text), ...isCut ? [html('td', {}, '…')] : []);
+  return [html('p', {}, `The ${type} has ${amount} at one replica.${isWhole || error ? '' : ' It begins with:'}`),
+    error ? html('p', { class: 'help' }, error) : html('table', {}, html('tbody', {}, ...rows.map(row)))];
+}
+
+/** Reads what the replicas have not sent with their versions. A large value is read once for each write. */
+async function contentOf(asked, { replicas }) {
+  const siblings = (replicas.find(copy => copy.isInSync) ?? replicas.find(copy => copy.siblings))?.siblings ?? [];
+  const { type, value, bytes: size, dot } = siblings.find(it => it.isLive) ?? {};
+  if (!type || value != null) {
+    return null;
+  }
+  if (content?.asked !== asked || content.dot !== dot
+    || (size == null || content.error) && Date.now() - content.atMillis > CONTENT_MILLIS) {
+    const answer = await ask(`content?${asked}&${new URLSearchParams({ type })}`)
+      .catch(failure => ({ error: failure.message }));
+    content = { ...answer, type, asked, dot, atMillis: Date.now() };
+  }
+  return content;
+}
+
 async function lookUp() {
   const asked = query();
   let found = null;
   let text = HELP;
   try {
-    found = asked ? await ask(asked) : null;
+    found = asked ? await ask(`key?${asked}`) : null;
   } catch (failure) {
-    text = failure.message;
+    text = failure.status ? failure.message : 'The node does not answer.';
   }
+  const held = found && await contentOf(asked, found);
   // The user may have typed on meanwhile.
   if (asked === query()) {
     showKey(found);
     update(byId('found'), found ? describe(found) : [html('p', { class: 'help' }, text)]);
+    update(byId('content'), held ? describeContent(held) : []);
   }
 }
 

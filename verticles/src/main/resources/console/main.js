@@ -1,35 +1,25 @@
 // The console. It asks its node for the cluster every two seconds, and passes the answer to the parts of the page.
 import { addSample, latestRates, showCharts } from './charts.js';
 import { findKey } from './key.js';
-import { ask, byId, bytes, clock, compact, count, html, micros, plural, repeat, update } from './page.js';
+import { showFailure, showNotices } from './notices.js';
+import { ask, byId, bytes, compact, count, html, micros, plural, repeat, update } from './page.js';
 import { colours, ringDigest, setRing, showNodes } from './ring.js';
+import './slow.js';
 
 const CLUSTER_MILLIS = 2_000;
-const SLOW_LOG_MILLIS = 5_000;
-const MOST_NOTICES = 8;
+/** A frozen node accepts the connection, and never answers. */
+const CLUSTER_TIMEOUT_MILLIS = 6_000;
 const MOST_MOVES = 8;
 const NAMES = new Intl.Collator('en', { numeric: true });
 
-/** The latest answer of the route "cluster". */
+/** The latest answer of the route "cluster", with its time. */
 let cluster = null;
-let answeredAtMillis = null;
 /** The id of the node that the user has chosen. */
 let chosen = null;
 
 const cell = text => html('td', {}, text);
 const number = text => html('td', { class: 'number' }, text);
 const remark = (columns, text) => [html('tr', {}, html('td', { colspan: columns, class: 'help remark' }, text))];
-
-function showSummary({ name, self, nodes, replicas, notices }) {
-  const up = nodes.filter(node => !['down', 'suspect'].includes(node.state)).length;
-  byId('summary').textContent =
-    `${up} of ${plural(nodes.length, 'node')} up · N = ${replicas} · cluster ${name}, as ${self} sees it`;
-  document.title = `${notices.some(notice => notice.kind === 'trouble') ? '⚠ ' : ''}Torc · ${name}`;
-  const more = notices.length - MOST_NOTICES;
-  const shown = more > 0 ? [...notices.slice(0, MOST_NOTICES), { kind: 'advice', text: `and ${more} more` }] : notices;
-  update(byId('notices'), shown.map(({ kind, text }) =>
-    html('li', { class: `notice ${kind}` }, html('strong', {}, kind), ' ', text)));
-}
 
 function nodeRow(node, colour) {
   const { requests, p99, hints } = latestRates(node.id);
@@ -46,6 +36,17 @@ function showTable({ nodes }) {
   const colour = colours(nodes);
   const ordered = nodes.length > 10 ? nodes.toSorted((a, b) => (a.state === 'up') - (b.state === 'up')) : nodes;
   update(byId('nodes'), ordered.map(node => nodeRow(node, colour.get(node.id))));
+}
+
+/** As torc status lists them. */
+function showRepairs({ nodes }) {
+  const behind = nodes.filter(node => node.figures?.slotsBehind > 0)
+    .map(({ name, figures }) => `${name} is catching up: ${plural(figures.slotsBehind, 'slot')} left.`);
+  const hints = nodes.flatMap(({ name, figures }) => Object.entries(figures?.hintsFor ?? {})
+    .filter(([, number]) => number > 0).map(([target, number]) => ({ holder: name, target, number })));
+  const waiting = [...Map.groupBy(hints, hint => hint.target)].map(([target, held]) =>
+    `Hints wait for ${target}: ${held.map(({ holder, number }) => `${count(number)} at ${holder}`).join(', ')}.`);
+  update(byId('repairs'), [...behind, ...waiting].map(line => html('li', {}, line)));
 }
 
 function showLayout({ roundTrips, tolerance }) {
@@ -68,62 +69,49 @@ function showChange({ topology, nodes }) {
       html('span', { class: 'help' }, `${plural(slotsComing, 'slot')} to come`))));
 }
 
-function showHotKeys({ hotKeys }) {
+function showHotKeys({ hotKeys, hiddenHotKeys, isTrusted }) {
   const row = ({ key, isCut, database, requestsPerSecond }) => html('tr', {},
-    html('td', { class: 'wide', title: key }, database === 0 ? '' : `db ${database} `,
-      isCut ? html('code', {}, `${key}…`) : html('button', { 'data-key': key, 'data-db': database }, html('code', {}, key))),
+    html('td', { class: 'wide' }, database === 0 ? '' : `db ${database} `, ...isCut
+      ? [html('code', {}, `${key}…`), ' ', html('span', { class: 'help' }, 'The nodes keep only this part of the name.')]
+      : [html('button', { 'data-key': key, 'data-db': database }, html('code', {}, key))]),
     number(compact(requestsPerSecond)));
-  update(byId('hot'), hotKeys.length > 0 ? hotKeys.map(row) : remark(2, 'No key stands out.'));
+  const hidden = hiddenHotKeys > 0 ? remark(2, `${plural(hiddenHotKeys, 'hot key')} not shown: ${isTrusted
+    ? 'this user lacks the right to read' : 'without a password, keys appear only under the address of the node'}.`) : [];
+  const rows = [...hotKeys.map(row), ...hidden];
+  update(byId('hot'), rows.length > 0 ? rows : remark(2, 'No key stands out.'));
 }
 
 function show() {
   const node = cluster.nodes.find(it => it.id === chosen);
   chosen = node?.id ?? null;
   byId('scope').textContent = node ? `of ${node.name}` : 'of all nodes';
-  [showSummary, showTable, showLayout, showChange, showHotKeys].forEach(part => part(cluster));
+  [showNotices, showTable, showRepairs, showLayout, showChange, showHotKeys].forEach(part => part(cluster));
   showNodes(cluster.nodes, chosen);
   showCharts(chosen);
 }
 
-/** Returns null if the node does not answer. The page then keeps what it shows, and says so. */
+/** Returns null without an answer. The page then keeps what it shows, and names the cause. */
 async function askCluster() {
   try {
-    const answer = await ask('cluster');
+    const answer = await ask('cluster', CLUSTER_TIMEOUT_MILLIS);
     if (answer.ring !== ringDigest()) {
       setRing(await ask('ring'));
     }
-    answeredAtMillis = Date.now();
     return answer;
   } catch (failure) {
-    const since = answeredAtMillis ? ` The page shows the state of ${clock(answeredAtMillis)}.` : '';
-    update(byId('lost'), [new Text(`This node does not answer: ${failure.message}.${since} Each other node has this console too.`)]);
+    showFailure(failure, cluster);
     return null;
   }
 }
 
 async function refresh() {
   const answer = await askCluster();
-  byId('lost').hidden = Boolean(answer);
   if (answer) {
-    cluster = { ...answer, nodes: answer.nodes.toSorted((a, b) => NAMES.compare(a.name, b.name)) };
+    const nodes = answer.nodes.toSorted((a, b) => NAMES.compare(a.name, b.name));
+    cluster = { ...answer, nodes, answeredAtMillis: Date.now() };
     addSample(cluster.nodes);
     show();
   }
-}
-
-function slowRow({ node, endedAtMillis, command, micros: times }) {
-  const parts = Object.entries(times).toSorted(([, a], [, b]) => b - a);
-  return html('tr', {}, cell(clock(endedAtMillis)), cell(node),
-    html('td', { class: 'wide', title: command }, html('code', {}, command)),
-    number(micros(parts.reduce((sum, [, time]) => sum + time, 0))),
-    html('td', { title: parts.map(([name, time]) => `${name} ${micros(time)}`).join(', ') }, parts[0][0]));
-}
-
-async function refreshSlowLog() {
-  const rows = await ask('slow').then(
-    ({ entries }) => entries.length > 0 ? entries.map(slowRow) : remark(5, 'No command was slow.'),
-    failure => remark(5, failure.message));
-  update(byId('slow'), rows);
 }
 
 document.addEventListener('click', event => {
@@ -142,4 +130,3 @@ document.addEventListener('keydown', event => {
   }
 });
 repeat(CLUSTER_MILLIS, refresh);
-repeat(SLOW_LOG_MILLIS, refreshSlowLog);

@@ -5,13 +5,13 @@ const REQUEST_MILLIS = 15_000;
 
 export const byId = id => document.getElementById(id);
 
-/** Returns the JSON of a route. An error has the text of the node. */
-export async function ask(route) {
+/** Returns the JSON of a route. If the node refuses, the error has its text and its status. */
+export async function ask(route, timeoutMillis = REQUEST_MILLIS) {
   // The address of the page may contain a password, which fetch refuses.
   const url = new URL(`console/${route}`, location.origin + location.pathname);
-  const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_MILLIS) });
+  const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMillis), headers: { 'x-requested-with': 'fetch' } });
   if (!response.ok) {
-    throw new Error((await response.text()).trim());
+    throw Object.assign(new Error((await response.text()).trim()), { status: response.status });
   }
   return response.json();
 }

@@ -262,7 +262,7 @@ final class LoopVerticle extends VerticleBase {
   }
 
   KeyLookup keyLookup() {
-    return new KeyLookup(node, context, shell);
+    return new KeyLookup(node, context, shell, commands.keys());
   }
 
   ReadProbe readProbe() {

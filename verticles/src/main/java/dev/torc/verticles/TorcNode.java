@@ -299,7 +299,7 @@ public final class TorcNode {
             })))
         .onSuccess(deployed -> orderlyStop = new OrderlyStop(vertx, state, gossip, loops))
         .onSuccess(deployed -> vertx.setPeriodic(NEW_FILES_MILLIS, timer -> refreshCertificates()))
-        .onSuccess(deployed -> Warnings.of(state).forEach(LOG::warn))
+        .onSuccess(deployed -> Warnings.ofSetup(state).forEach(LOG::warn))
         .onSuccess(deployed -> config.tls().certificates().flatMap(it -> it.engine().slowness())
             .ifPresent(why -> LOG.info("TLS costs more CPU time here, because {}", why)))
         .onSuccess(deployed -> LOG.info("clients on {}:{}{}, peers on {}, http on {}", config.bind(),

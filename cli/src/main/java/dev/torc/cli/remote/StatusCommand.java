@@ -49,6 +49,6 @@ public final class StatusCommand extends Subcommand {
       out().println(view.slotsLeft() + " of 16384 slots are moving to other nodes: " + ProgramName.with("topology"));
     }
     view.advice().forEach(line -> out().println("Advice: " + line));
-    view.warnings().forEach(line -> out().println("Warning: " + line));
+    repairs.warnings().forEach(line -> out().println("Warning: " + line));
   }
 }

@@ -1,11 +1,13 @@
 package dev.torc.cli.ring;
 
+import dev.torc.verticles.client.command.Warnings;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Collectors;
 
 /**
  * The repairs that the nodes of a cluster have still to do. Each node knows only its own, so every node that the first
@@ -58,6 +60,12 @@ public record Repairs(List<RingView> views, List<String> silent) {
       }
     });
     return new Repairs(views, silent);
+  }
+
+  /** The warnings of the first node, and those that only another node knows. */
+  public List<String> warnings() {
+    return Warnings.joined(views.getFirst().name(),
+        views.stream().collect(Collectors.toMap(RingView::name, RingView::warnings, (first, again) -> first)));
   }
 
   /** One line for each repair that is still to do; none if all replicas are complete. */

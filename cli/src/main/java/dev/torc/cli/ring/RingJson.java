@@ -18,7 +18,7 @@ public final class RingJson {
     return new JsonObject().put("node", view.name()).put("ready", view.ready()).put("healthy", isHealthy)
         .put("slots_moving", view.slotsLeft()).put("nodes", new JsonArray(nodes)).put("repairs", new JsonArray(open))
         .put("backup_age_seconds", known(view.backupAgeSeconds())).put("advice", new JsonArray(view.advice()))
-        .put("warnings", new JsonArray(view.warnings()))
+        .put("warnings", new JsonArray(repairs.warnings()))
         .put("can_lose", JsonObject.of("zones", losses(view, "zones"), "data_centers", losses(view, "data_centers")))
         .encodePrettily();
   }

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param intervalSeconds the time between two comparisons with the same peer
  * @param slotsLeft the slots that are still to move to another node
  * @param advice what an operator should do, one line each
- * @param warnings about the safety of the node, one line each
+ * @param warnings all that the node knows, one line each
  * @param nodes in the order of the answer
  * @param fields all other lines
  */

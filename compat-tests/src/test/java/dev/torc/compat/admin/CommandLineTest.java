@@ -300,7 +300,7 @@ class CommandLineTest {
   void healthAndMetricsAreServedOverHttp() throws Exception {
     try (var http = HttpClient.newHttpClient()) {
       assertThat(get(http, "/health").statusCode()).isEqualTo(200);
-      assertThat(get(http, "/health").body()).isEqualTo("ready\n");
+      assertThat(get(http, "/health").body()).startsWith("ready\n");
       var metrics = get(http, "/metrics");
       assertThat(metrics.statusCode()).isEqualTo(200);
       assertThat(metrics.body()).contains("# TYPE ", "torc_", "command=\"get\"");

@@ -3,6 +3,7 @@ package dev.torc.verticles.console;
 import dev.torc.cluster.link.RoundTripTable;
 import dev.torc.cluster.link.RoundTripTable.Sample;
 import dev.torc.cluster.link.RoundTripTable.Site;
+import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -17,7 +18,6 @@ import dev.torc.verticles.client.server.TimeReports;
 import dev.torc.verticles.gossip.ClusterView;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The cluster as the page gets it. With many nodes this takes milliseconds, so no event loop may call it. */
 final class ClusterJson {
@@ -40,7 +41,8 @@ final class ClusterJson {
     var view = node.view();
     var figures = reports.stream().collect(Collectors.toMap(NodeFigures::node, it -> it, (first, again) -> first));
     var nodes = view.ringMembers().stream().map(member -> member(member, view)
-        .put("figures", figures.containsKey(member.id()) ? figures(figures.get(member.id())) : null)).toList();
+        .put("figures", figures.containsKey(member.id()) ? figures(figures.get(member.id()), view) : null)
+        .put("console", console(member, Optional.ofNullable(figures.get(member.id())), node))).toList();
     var change = TopologyText.of(view, Optional.empty(), node.config().topology().maxBytesPerSecond()).lines()
         .filter(line -> !line.startsWith("advice: ")).toList();
     return JsonObject.of("name", node.config().cluster().name(), "self", view.self().name(),
@@ -49,8 +51,28 @@ final class ClusterJson {
         new JsonArray(nodes),
         "topology", new JsonArray(change), "slotsLeft", view.balance().slotsLeft(),
         "hotKeys", new JsonArray(hotKeys(reports, maySee)))
+        .put("hiddenHotKeys", reports.stream().flatMap(of -> of.hotKeys().stream()).filter(maySee.negate())
+            .map(key -> new HotName(key.database(), key.name(), key.isCut())).distinct().count())
+        .put("keys", view.isFormed() ? keys(node, view) : 0)
+        .put("refusingSlots", node.outage().failing().union(node.upkeep().proof().unproven()).size())
         .put("tolerance", new JsonArray(node.tolerance().lines()))
         .put("roundTrips", roundTrips(view, reports).map(ClusterJson::table).orElse(null));
+  }
+
+  /** Each key counts once, whatever its database and its number of replicas. */
+  private static long keys(NodeState node, ClusterView view) {
+    var peers = view.members().stream().filter(it -> view.isAlive(it.id()) && !it.id().equals(view.self().id()));
+    return node.databaseSizes().plus(peers.toList()).keys().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /** A node that has not reported its port is taken to be set up as this one. The host is null if it is unknown. */
+  private static JsonObject console(Member member, Optional<NodeFigures> report, NodeState node) {
+    var config = node.config();
+    var details = report.flatMap(NodeFigures::details);
+    return JsonObject.of("host", Address.isWildcard(member.host()) ? null : member.host(),
+        "port", details.map(NodeFigures.Details::httpPort)
+            .orElse(member.clientPort() + config.httpPort() - node.view().self().clientPort()),
+        "isSecure", details.map(NodeFigures.Details::hasHttps).orElse(config.tls().hasHttps()));
   }
 
   private static Optional<RoundTripTable> roundTrips(ClusterView view, List<NodeFigures> reports) {
@@ -98,32 +120,24 @@ final class ClusterJson {
     return view.balance().of(member.id()).filter(part -> !part.member().isIn()).isPresent() ? "leaving" : "up";
   }
 
-  private static JsonObject figures(NodeFigures of) {
+  private static JsonObject figures(NodeFigures of, ClusterView view) {
+    var hintsFor = new JsonObject();
+    of.details().ifPresent(it -> it.hints().forEach(owed -> hintsFor.put(view.name(owed.getKey()), owed.getValue())));
     var durations = new JsonObject();
     of.durations().forEach(bucket -> durations.put(bucket.getKey().toString(), bucket.getValue()));
     return JsonObject.of("startedAtMillis", of.startedAtMillis(), "steadyMillis", of.steadyMillis(), "requests",
         of.requests(), "errors", of.errors(), "repairs", of.repairs(), "hints", of.hints(), "clients", of.clients(),
-        "durations", durations, "syncMicros", of.syncMicros());
+        "durations", durations, "syncMicros", of.syncMicros())
+        .put("hintsFor", hintsFor).put("slotsBehind", of.details().map(NodeFigures.Details::slotsBehind).orElse(0));
   }
 
   /** The most urgent first. */
   private static List<JsonObject> notices(NodeState node, ClusterView view, List<NodeFigures> reports) {
-    var notices = new ArrayList<JsonObject>();
-    if (!view.isFormed()) {
-      notices.add(notice("trouble", "the cluster has not formed yet"));
-    }
-    var down = view.ringMembers().stream().filter(member -> view.standing(member.id()) == ClusterView.Standing.DOWN)
-        .map(Member::name).toList();
-    if (!down.isEmpty()) {
-      notices.add(notice("trouble", String.join(", ", down) + (down.size() == 1 ? " is down" : " are down")
-          + ". Start a node that is down, or replace it with torc replace"));
-    }
-    node.shared().councilTrouble().ifPresent(trouble -> notices.add(notice("trouble", trouble)));
-    reports.forEach(
-        of -> of.troubles().forEach(trouble -> notices.add(notice("warning", view.name(of.node()) + " " + trouble))));
-    Warnings.of(node).forEach(warning -> notices.add(notice("warning", warning)));
-    view.advice().forEach(advice -> notices.add(notice("advice", advice.text())));
-    return notices;
+    var local = reports.stream()
+        .collect(Collectors.toMap(of -> view.name(of.node()), NodeFigures::warnings, (first, again) -> first));
+    return Stream.concat(
+        Warnings.of(node, local).stream().map(it -> notice(it.kind().name().toLowerCase(Locale.ROOT), it.text())),
+        view.advice().stream().map(advice -> notice("advice", advice.text()))).toList();
   }
 
   private static JsonObject notice(String kind, String text) {
@@ -158,13 +172,17 @@ final class ClusterJson {
         "nodes", new JsonArray(ring.members().stream().map(member -> member.id().toString()).toList()));
   }
 
-  static JsonObject slowCommands(List<TimeReports.AtNode> entries, User user) {
-    return JsonObject.of("entries", new JsonArray(entries.stream().map(at -> {
+  static JsonObject slowCommands(List<TimeReports.AtNode> slowest, List<TimeReports.AtNode> latest, User user) {
+    return JsonObject.of("slowest", slowCommands(slowest, user), "latest", slowCommands(latest, user));
+  }
+
+  private static JsonArray slowCommands(List<TimeReports.AtNode> entries, User user) {
+    return new JsonArray(entries.stream().map(at -> {
       var times = at.entry().times();
       return JsonObject.of("node", at.node(), "endedAtMillis", at.entry().endedAtMillis(),
           "command", at.entry().command().wordsFor(user).stream().map(ShownText::of).collect(Collectors.joining(" ")),
           "micros", JsonObject.of("queue", times.queueMicros(), "execution", times.executionMicros(), "replicas",
               times.replicasMicros(), "disk", times.diskMicros(), "retries", times.retryMicros()));
-    }).toList()));
+    }).toList());
   }
 }

@@ -10,21 +10,20 @@ import java.util.Objects;
 final class ConsoleFiles {
   /** The version is that of the dependency in pom.xml. */
   private static final String CHARTS = "/META-INF/resources/webjars/uplot/1.6.30/dist/";
-  private static final Map<String, String> RESOURCES = Map.of(
-      "/", "/console/index.html",
-      "/console/style.css", "/console/style.css",
-      "/console/icon.svg", "/console/icon.svg",
-      "/console/main.js", "/console/main.js",
-      "/console/page.js", "/console/page.js",
-      "/console/ring.js", "/console/ring.js",
-      "/console/charts.js", "/console/charts.js",
-      "/console/key.js", "/console/key.js",
-      "/console/uplot.js", CHARTS + "uPlot.esm.js",
-      "/console/uplot.css", CHARTS + "uPlot.min.css");
+  private static final Map<String, String> RESOURCES = Map.ofEntries(
+      Map.entry("/", "/console/index.html"),
+      own("style.css"), own("icon.svg"), own("main.js"), own("page.js"), own("notices.js"), own("ring.js"),
+      own("charts.js"), own("key.js"), own("slow.js"),
+      Map.entry("/console/uplot.js", CHARTS + "uPlot.esm.js"),
+      Map.entry("/console/uplot.css", CHARTS + "uPlot.min.css"));
   private static final Map<String, String> TYPES = Map.of("html", "text/html", "css", "text/css", "js",
       "text/javascript", "svg", "image/svg+xml");
 
   private ConsoleFiles() {}
+
+  private static Map.Entry<String, String> own(String name) {
+    return Map.entry("/console/" + name, "/console/" + name);
+  }
 
   static boolean has(String path) {
     return RESOURCES.containsKey(path);

@@ -8,6 +8,7 @@ import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.meter.HotKeys.HotKey;
+import dev.torc.verticles.client.meter.SlowLog;
 import dev.torc.verticles.client.server.TimeReports;
 import dev.torc.verticles.time.SystemClock;
 import io.netty.util.NetUtil;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Answers the requests of the console, on the event loop of the HTTP server. A user sees only what it could get with
- * commands: INFO for the page, KV.EXPLAIN for a key, and KV.SLOWLOG for the slow commands.
+ * commands: INFO for the page, KV.EXPLAIN for a key, reads for its content, and KV.SLOWLOG for the slow commands.
  */
 public final class ConsoleRoutes {
   private static final int SLOW_COMMANDS = 10;
@@ -36,8 +37,10 @@ public final class ConsoleRoutes {
   private final Vertx vertx;
   private final NodeState node;
   private final KeyLookup keys;
+  private final KeyContent content;
   private final SharedPoll<List<NodeFigures>> figures = new SharedPoll<>(this::pollFigures);
-  private final SharedPoll<List<TimeReports.AtNode>> slowLog;
+  private final SharedPoll<List<TimeReports.AtNode>> slowest;
+  private final SharedPoll<List<TimeReports.AtNode>> latest;
 
   /** An answer that is not the one asked for. The page shows its text. */
   private static final class Declined extends RuntimeException {
@@ -75,7 +78,13 @@ public final class ConsoleRoutes {
     this.vertx = vertx;
     this.node = node;
     this.keys = keys;
-    this.slowLog = new SharedPoll<>(result -> new TimeReports(node).ofCluster(SLOW_COMMANDS, vertx, result));
+    this.content = new KeyContent(node, keys.loop(), keys.commands());
+    this.slowest = slowLog(SlowLog.Order.SLOWEST);
+    this.latest = slowLog(SlowLog.Order.LATEST);
+  }
+
+  private SharedPoll<List<TimeReports.AtNode>> slowLog(SlowLog.Order order) {
+    return new SharedPoll<>(result -> new TimeReports(node).ofCluster(SLOW_COMMANDS, order, vertx, result));
   }
 
   public static boolean has(String path) {
@@ -99,12 +108,15 @@ public final class ConsoleRoutes {
     return switch (path) {
       case "/console/cluster" -> {
         var maySee = hotKeysFor(request, user);
-        yield figures.answers().compose(reports -> encoded(() -> ClusterJson.cluster(node, reports, maySee)));
+        boolean isTrusted = isTrusted(request);
+        yield figures.answers()
+            .compose(reports -> encoded(() -> ClusterJson.cluster(node, reports, maySee).put("isTrusted", isTrusted)));
       }
       case "/console/ring" -> encoded(() -> ClusterJson.ring(node.view().ring()));
       case "/console/slow" -> {
         demand(request, user, List.of(Bytes.of("KV.SLOWLOG")), "this user may not send KV.SLOWLOG");
-        yield slowLog.answers().compose(entries -> encoded(() -> ClusterJson.slowCommands(entries, user)));
+        yield Future.all(slowest.answers(), latest.answers())
+            .compose(both -> encoded(() -> ClusterJson.slowCommands(both.resultAt(0), both.resultAt(1), user)));
       }
       case "/console/key" -> {
         var key = key(request);
@@ -112,8 +124,19 @@ public final class ConsoleRoutes {
             "this user may not send KV.EXPLAIN for this key");
         yield keys.of(key).compose(found -> encoded(() -> found));
       }
+      case "/console/content" -> content(request, user).compose(found -> encoded(() -> found));
       default -> throw new Declined(404, "the console has no such file");
     };
+  }
+
+  private Future<JsonObject> content(HttpServerRequest request, User user) {
+    var key = key(request);
+    var reads = KeyContent.reads(parameter(request, "type").orElse(""), key.bytes())
+        .orElseThrow(() -> new Declined(400, "the console cannot show the content of this type"));
+    for (var read : List.of(reads.size(), reads.beginning())) {
+      demand(request, user, read, "this user may not send " + read.getFirst().text() + " for this key");
+    }
+    return content.of(key, reads);
   }
 
   private Future<Buffer> encoded(Callable<JsonObject> json) {

@@ -4,10 +4,12 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
@@ -22,7 +24,7 @@ import io.vertx.core.json.JsonObject;
  *
  * @param loop the event loop of the requests
  */
-public record KeyLookup(NodeState node, Context loop, Requests requests) {
+public record KeyLookup(NodeState node, Context loop, Requests requests, KeyCommands commands) {
 
   /** From any thread. It fails with the error that a client would get. */
   Future<JsonObject> of(Key key) {
@@ -39,10 +41,10 @@ public record KeyLookup(NodeState node, Context loop, Requests requests) {
     return found.future();
   }
 
-  /** Of a large record, a replica sends only the version. Its siblings are null then. */
+  /** The siblings are null without an answer. */
   private JsonObject copy(Outcome.Explained.Copy copy) {
     return JsonObject.of("id", copy.node().toString(), "name", node.view().name(copy.node()), "error", copy.error(),
-        "isInSync", copy.inSync(), "siblings", copy.record()
+        "isInSync", copy.inSync(), "siblings", copy.record().or(copy::outline)
             .map(held -> new JsonArray(held.ranked().reversed().stream().map(this::sibling).toList()))
             .orElse(null));
   }
@@ -51,14 +53,16 @@ public record KeyLookup(NodeState node, Context loop, Requests requests) {
     var content = sibling.content();
     long now = node.wallMillis();
     boolean isLive = content.isLive(now);
+    boolean isString = isLive && !content.isCollection();
     var type = content.isCount() ? "counter" : content.collection().type().word();
     return JsonObject.of("type", isLive ? type : content.isExpired(now) ? "expired" : "deleted",
-        "value", isLive && !content.isCollection() ? value(content) : null,
+        "value", isString && !Outlines.isOmitted(sibling) ? value(content) : null,
+        "bytes", isString ? content.payload().size() : null, "isLive", isLive,
         "ttlMillis", isLive && content.expiresAtMillis() != Content.NEVER ? content.expiresAtMillis() - now : null,
         "writtenAtMillis", Hlc.millis(sibling.dot().hlc()), "dot", sibling.dot().toString());
   }
 
   private static String value(Content content) {
-    return content.isCount() ? Long.toString(content.counter().number()) : ShownText.of(content.value());
+    return content.isCount() ? Long.toString(content.counter().number()) : ShownText.ofValue(content.value());
   }
 }

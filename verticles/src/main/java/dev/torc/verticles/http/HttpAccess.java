@@ -45,7 +45,9 @@ record HttpAccess(NodeState node) {
       sent.ifPresent(
           it -> node.clients().denials().add(AclLog.Reason.AUTH, AclLog.Moment.TOPLEVEL, Bytes.of("HTTP"), it.user,
               "addr=" + ClientSession.text(request.remoteAddress()), SystemClock.steadyWallMillis()));
-      return new Refusal(401, "the name and the password of a user are needed");
+      return new Refusal(401, sent.isPresent()
+          ? "the name or the password is wrong, or the user is switched off"
+          : "the name and the password of a user are needed");
     }
     return user.get().denial(CommandTable.find(INFO), INFO).isPresent()
         ? new Refusal(403, "this user may not send INFO, and so not see these figures")

@@ -20,6 +20,8 @@ import java.util.SequencedSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** {@code /metrics} for Prometheus, {@code /health} for load balancers, and the console. */
 public final class HttpVerticle extends VerticleBase {
@@ -95,7 +97,10 @@ public final class HttpVerticle extends VerticleBase {
     switch (access.decide(request)) {
       case HttpAccess.Admission admission -> serve.accept(admission.user());
       case HttpAccess.Refusal refusal -> {
-        request.response().putHeader("www-authenticate", "Basic realm=\"torc\", charset=\"UTF-8\"");
+        // The open page names the refusal itself. A challenge would make the browser ask again at each refresh.
+        if (!request.headers().contains("x-requested-with")) {
+          request.response().putHeader("www-authenticate", "Basic realm=\"torc\", charset=\"UTF-8\"");
+        }
         answer(request, refusal.status(), "text/plain; charset=utf-8", refusal.text() + "\n");
       }
     }
@@ -112,10 +117,17 @@ public final class HttpVerticle extends VerticleBase {
     }
   }
 
-  /** All nodes know the slots without proof. If that made them unready, the other slots would have no node. */
+  /**
+   * The warnings follow the first line, and do not decide the status. All nodes know of an outage of some slots. If
+   * that made them unready, the other slots would have no node. This route is open, so a stranger sees only the
+   * outages.
+   */
   private void health(HttpServerRequest request, Optional<String> trouble) {
-    answer(request, trouble.isEmpty() ? 200 : 503, "text/plain; charset=utf-8",
-        trouble.orElse("ready") + "\n" + Warnings.unproven(node).map(it -> it + "\n").orElse(""));
+    boolean seesAll = access.decide(request) instanceof HttpAccess.Admission;
+    var warnings = Warnings.of(node).stream().filter(it -> seesAll || it.kind() == Warnings.Kind.OUTAGE)
+        .map(Warnings.Warning::text);
+    answer(request, trouble.isEmpty() ? 200 : 503, "text/plain; charset=utf-8", Stream
+        .concat(Stream.of(trouble.orElse("ready")), warnings).distinct().collect(Collectors.joining("\n", "", "\n")));
   }
 
   private Optional<String> trouble() {

@@ -20,6 +20,8 @@ import java.net.URLEncoder;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -123,16 +125,78 @@ class ConsoleRoutesTest extends SharedNode {
   @Test
   void aKeyShowsItsTypeAndItsValueAsText() throws IOException {
     client.askAll("SET text <b> EX 1000", "HSET hash a 1", "SELECT 2", "SET a\0b x\ny",
-        "SET large " + "v".repeat(2_000));
+        "SET large " + "v".repeat(2_000) + " EX 1000");
     assertThat(latest(pathOf("text")).getMap()).containsEntry("value", "<b>").doesNotContainEntry("ttlMillis", null);
     assertThat(latest(pathOf("hash")).getMap()).containsEntry("type", "hash").containsEntry("value", null);
-    assertThat(latest(pathOf("\"a\\x00b\"") + "&db=2").getString("value")).isEqualTo("\"x\\ny\"");
-    assertThat(get(pathOf("large") + "&db=2", HERE).body()).contains("\"siblings\":null");
+    assertThat(latest(pathOf("\"a\\x00b\"") + "&db=2").getString("value")).isEqualTo("x\ny");
+    assertThat(latest(pathOf("large") + "&db=2").getMap()).containsEntry("type", "string").containsEntry("bytes", 2_000)
+        .containsEntry("value", null).doesNotContainEntry("ttlMillis", null);
     assertThat(get(pathOf("large"), HERE).body()).contains("\"siblings\":[]");
+  }
+
+  /** The size, and the texts of each row. */
+  private static String content(String key, String type) throws IOException {
+    var content = get("/console/content?type=" + type + "&name=" + key, HERE).json();
+    return content.getLong("size") + " " + content.getJsonArray("rows").stream()
+        .map(row -> ((JsonObject) row).getJsonArray("cells").stream().map(JsonObject.class::cast)
+            .map(cell -> cell.getString("text") + (cell.getBoolean("isCut") ? "…" : "")).toList())
+        .toList();
+  }
+
+  @Test
+  void aCollectionShowsItsSizeAndItsFirstElements() throws IOException {
+    client.askAll("HSET fields f " + "v".repeat(300), "SADD members m", "ZADD scores 2.5 b 1 a",
+        "RPUSH items 1 2 3 4 5 6 7 8 9 10 11 12", "XADD entries 1-1 f v");
+    assertThat(content("fields", "hash")).isEqualTo("1 [[f, " + "v".repeat(256) + "…]]");
+    assertThat(content("members", "set")).isEqualTo("1 [[m]]");
+    assertThat(content("scores", "zset")).isEqualTo("2 [[a, 1], [b, 2.5]]");
+    assertThat(content("items", "list")).isEqualTo("12 [[1], [2], [3], [4], [5], [6], [7], [8], [9], [10]]");
+    assertThat(content("entries", "stream")).isEqualTo("1 [[1-1, f, v]]");
+    assertThat(get("/console/content?type=hash&name=items", HERE).body()).startsWith("WRONGTYPE");
+    assertThat(get("/console/content?type=other&name=items", HERE).body()).contains("cannot show the content");
+  }
+
+  @Test
+  void aLargeStringShowsItsBeginning() throws IOException {
+    client.askAll("SET whole " + "w".repeat(100_000), "SET segments " + "s".repeat(2_000),
+        "SETRANGE segments 999999 x");
+    assertThat(content("whole", "string")).isEqualTo("100000 [[" + "w".repeat(1_024) + "…]]");
+    assertThat(content("segments", "string")).isEqualTo("1000000 [[" + "s".repeat(1_024) + "…]]");
+  }
+
+  @Test
+  void theContentOfAStrongPrefixIsShownToo() throws IOException {
+    assertThat(client.askAll("KV.POLICY SET strong: MODE STRONG", "HSET strong:1 f v")).containsExactly("+OK", ":1");
+    assertThat(content("strong:1", "hash")).isEqualTo("1 [[f, v]]");
+  }
+
+  @Test
+  void elementsThatAreTooLargeToReadLeaveTheSize() throws IOException {
+    for (int i = 0; i < 5; i++) {
+      client.ask("RPUSH huge " + "x".repeat(8 << 20));
+    }
+    var content = get("/console/content?type=list&name=huge", HERE).json();
+    assertThat(content.getLong("size")).isEqualTo(5);
+    assertThat(content.getString("error")).contains("the console reads at most");
+  }
+
+  @Test
+  void aTextKeepsItsAccentsBesideOtherBytesAndAtItsCut() {
+    var text = Bytes.of("Zoë\nKäse".getBytes(UTF_8));
+    assertThat(ShownText.ofValue(text)).isEqualTo("Zoë\nKäse");
+    assertThat(ShownText.of(text)).isEqualTo("\"Zoë\\nKäse\"");
+    assertThat(ShownText.ofValue(text.slice(0, 7))).isEqualTo("\"Zoë\\nK\\xc3\"");
+    assertThat(ShownText.ofValue(ShownText.beginning(text, 7))).isEqualTo("Zoë\nK");
   }
 
   @Test
   void whatIsShownOfAKeyFindsThatKey() {
+    var random = new SplittableRandom(1);
+    for (int i = 0; i < 1_000; i++) {
+      var key = new byte[random.nextInt(12)];
+      random.nextBytes(key);
+      assertThat(ShownText.parse(ShownText.of(Bytes.of(key)))).contains(Bytes.of(key));
+    }
     for (var text : List.of("plain", "Käse 日本", "", " blank", "\"quoted\"", "a\0b", "a\\x00", "" + (char) 0x202E)) {
       var key = Bytes.of(text.getBytes(UTF_8));
       assertThat(ShownText.parse(ShownText.of(key))).contains(key);
@@ -161,9 +225,12 @@ class ConsoleRoutesTest extends SharedNode {
         .doesNotContain("salary");
     assertThat(get(pathOf("cart:1"), as("shop")).body()).contains("milk");
     assertThat(List.of(get(pathOf("salary"), as("shop")), get(pathOf("cart:1"), as("figures")),
+        get("/console/content?type=string&name=cart:1", as("shop")),
         get("/console/slow", as("figures")), get("/console/cluster", as("writer")))).extracting(Answer::status)
         .containsOnly(403);
     assertThat(get("/console/ring", as("stranger")).status()).isEqualTo(401);
+    assertThat(get("/console/ring", as("stranger") + "X-Requested-With: fetch\r\n").head()).contains(" 401 ")
+        .doesNotContain("www-authenticate");
   }
 
   @Test
@@ -172,13 +239,13 @@ class ConsoleRoutesTest extends SharedNode {
     assertThat(awaitBody(() -> {
       List.of("bonus", "bonus", "cart:2", "cart:2").forEach(key -> hot.add(0, Bytes.of(key), SystemClock.wallMillis()));
       return get("/console/cluster", as("shop"));
-    }, "cart:2")).doesNotContain("bonus");
+    }, "cart:2")).doesNotContain("bonus", "\"hiddenHotKeys\":0");
     assertThat(get("/console/cluster", "Host: shop.example\r\n").json().getJsonArray("hotKeys")).isEmpty();
   }
 
   @Test
   void withoutAPasswordNoKeyIsShownUnderAForeignHostName() throws IOException {
-    for (var path : List.of(pathOf("k"), "/console/slow")) {
+    for (var path : List.of(pathOf("k"), "/console/slow", "/console/content?type=set&name=k")) {
       assertThat(get(path, "Host: shop.example:8001\r\n").status()).isEqualTo(403);
       assertThat(get(path, "Host: localhost:8001\r\n").status()).isEqualTo(200);
       assertThat(get(path, "Host: [::1]:8001\r\n").status()).isEqualTo(200);
@@ -191,5 +258,8 @@ class ConsoleRoutesTest extends SharedNode {
     var figures = NodeFigures.of(node.state());
     assertThat(figures.durations()).isNotEmpty();
     assertThat(NodeFigures.decode(figures.encoded())).isEqualTo(figures);
+    var ofFormatSix = new NodeFigures(figures.node(), 1, 2, 3, 4, 5, 6, 7, List.of(), List.of(), List.of("text"), 8,
+        List.of(), Optional.empty());
+    assertThat(NodeFigures.decode(ofFormatSix.encoded())).isEqualTo(ofFormatSix);
   }
 }

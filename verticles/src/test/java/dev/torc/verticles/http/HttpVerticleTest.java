@@ -3,6 +3,7 @@ package dev.torc.verticles.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.verticles.OneNode;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -30,7 +31,7 @@ class HttpVerticleTest {
     try (var node = OneNode.start(directory)) {
       var health = ask(node, "GET", "/health");
       assertThat(health.statusCode()).isEqualTo(200);
-      assertThat(health.body()).isEqualTo("ready\n");
+      assertThat(health.body()).startsWith("ready\n");
     }
   }
 
@@ -107,6 +108,15 @@ class HttpVerticleTest {
   }
 
   @Test
+  void aStrangerSeesNoWarningsButOutages() throws Exception {
+    try (var node = OneNode.start(directory, Map.of("requirepass", "secret"))) {
+      node.state().events().count(Effect.Event.MERGED_WITHOUT_MAJORITY);
+      assertThat(ask(node, "GET", "/health").body()).isEqualTo("ready\n");
+      assertThat(ask(node, "GET", "/health", ":secret").body()).startsWith("ready\n").contains("have merged");
+    }
+  }
+
+  @Test
   void otherPathsAndMethodsAreRefused() throws Exception {
     try (var node = OneNode.start(directory)) {
       assertThat(ask(node, "GET", "/nonsense").statusCode()).isEqualTo(404);
@@ -131,7 +141,7 @@ class HttpVerticleTest {
         socket.getOutputStream().write("GET /health HTTP/1.1\r\nHost: node\r\n\r\n".getBytes(US_ASCII));
         assertThat(socket.getInputStream().read()).isEqualTo('H');
       }
-      assertThat(new String(sockets.getFirst().getInputStream().readAllBytes(), US_ASCII)).endsWith("ready\n");
+      assertThat(new String(sockets.getFirst().getInputStream().readAllBytes(), US_ASCII)).contains("\r\n\r\nready\n");
       assertThat(ask(node, "GET", "/health").statusCode()).isEqualTo(200);
     } finally {
       for (var socket : sockets) {

@@ -32,7 +32,7 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
     ClientRegistry clients,
     NodeSentinel sentinel, NodeBackups backups, RuntimeSettings settings, Notifications notifications,
     CommandMeters meters, EventCounts events, ReplicaRounds rounds, PendingHints hints, UpkeepFigures upkeep,
-    String runId,
+    Outage.Cache outages, String runId,
     long startedAtMillis) {
 
   /** Of a node that starts now. */
@@ -47,7 +47,7 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
     return new NodeState(config, shared, engine, memory, clients,
         new NodeSentinel(shared, clients, config.sentinel().names()), backups,
         new RuntimeSettings(config, clients, meters.slowLog(), shared::current), notifications, meters,
-        new EventCounts(), new ReplicaRounds(), new PendingHints(), new UpkeepFigures(), runId,
+        new EventCounts(), new ReplicaRounds(), new PendingHints(), new UpkeepFigures(), new Outage.Cache(), runId,
         SystemClock.wallMillis());
   }
 
@@ -70,6 +70,11 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
   /** At the configured levels. */
   public Tolerance tolerance() {
     return shared.tolerance(config.cluster().levels().read(), config.cluster().levels().write());
+  }
+
+  /** At the configured levels. */
+  public Outage outage() {
+    return outages.of(view(), config.cluster().levels());
   }
 
   public KeyRequests requests(CoordinatorShell shell) {
