@@ -30,7 +30,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * INFO: the figures of this node. Sections and names are those of Redis where clients read them. Torc adds its own
@@ -407,9 +406,7 @@ public final class InfoReport {
   }
 
   private void warnings(StringBuilder text) {
-    var all = Stream.of(Warnings.of(node), node.shared().councilTrouble().stream().toList(), Warnings.ofTheMoment(node))
-        .flatMap(List::stream).toList();
-    numbered(text, "warning", all);
+    numbered(text, "warning", Warnings.of(node).stream().map(Warnings.Warning::text).toList());
   }
 
   private static void numbered(StringBuilder text, String name, List<String> values) {
