@@ -1,48 +1,23 @@
-// Uses the console of three nodes in headless Chromium: node console.js PORT_OF_N1 DIRECTORY_FOR_SCREENSHOTS.
-// It prints a line such as "kill n3" when its caller has to do that, and waits for a line in answer.
+// Uses the console of three nodes: node console.js PORT_OF_N1 DIRECTORY_FOR_SCREENSHOTS.
 'use strict';
 const assert = require('node:assert/strict');
-const { once } = require('node:events');
-const { existsSync } = require('node:fs');
-const path = require('node:path');
-const readline = require('node:readline');
 const { setTimeout: pause } = require('node:timers/promises');
 const Redis = require('ioredis');
-const { chromium } = require('playwright-core');
+const { have, openPage, port, run, sees, shoot } = require('./browser.js');
 
-const port = Number(process.argv[2]);
 const origin = `http://127.0.0.1:${port + 1000}`;
-const PATIENCE_MILLIS = 120_000;
 const MARKUP = '<img src=x onerror=alert(1)>';
-const answers = readline.createInterface({ input: process.stdin }).on('close', () => process.exit(1));
+const HOT = 'price:of:a:product:with:a:rather:long:name:today';
 const clients = [0, 1].map(node => new Redis(port + node, '127.0.0.1').on('error', () => {}));
-const faults = [];
 
-async function have(done) {
-  console.log(done);
-  await once(answers, 'line');
-}
-
-const sees = (page, selector, hasText) => page.locator(selector, { hasText }).first().waitFor({ state: 'attached' });
-const shoot = (page, name) => page.screenshot({ path: path.join(process.argv[3], `${name}.png`), fullPage: true });
-
-async function open(browser, colorScheme, prepare = () => {}) {
-  const page = await browser.newPage({ colorScheme, reducedMotion: 'reduce', viewport: { width: 1400, height: 900 } });
-  page.setDefaultTimeout(PATIENCE_MILLIS);
-  page.on('pageerror', error => faults.push(error.stack));
-  page.on('console', message => message.text().includes('Content Security Policy') && faults.push(message.text()));
-  page.on('request', request => request.url().startsWith(`${origin}/`) || faults.push(`it loads ${request.url()}`));
-  await prepare(page);
-  await page.goto(origin);
-  return page;
-}
+const open = (browser, colorScheme, prepare) => openPage(browser, origin, { colorScheme }, prepare);
 
 /** Runs the checks while a client of n2 sends commands. The page is that of n1. */
 async function underLoad(checks) {
   let isOn = true;
   const load = (async () => {
     for (let i = 0; isOn; i++) {
-      const reads = Array.from({ length: 20 }, () => clients[1].get('price:today'));
+      const reads = Array.from({ length: 20 }, () => clients[1].get(HOT));
       await Promise.allSettled([...reads, clients[1].set(`visit:${i}`, i), clients[1].call('NOSUCH')]);
       await pause(50);
     }
@@ -62,8 +37,8 @@ async function showsTheActivityOfOtherNodes(page) {
     await sees(page, `#chart-${chart} output`, /[1-9]/);
   }
   await sees(page, '#round-trips tr', /^n2[\d.]+ [µm]?s–[\d.]+ [µm]?s$/);
-  await sees(page, '#hot', 'price:today');
-  await sees(page, '#slow tr', /n2(get|set) /);
+  await sees(page, '#hot', HOT);
+  await sees(page, '#latest li', /(get|set) .* n2 · /);
 }
 
 async function showsAKeyAsTextByTheKeyboard(page) {
@@ -85,6 +60,52 @@ async function showsAKeyAsTextByTheKeyboard(page) {
   await sees(page, '#scope', 'of all nodes');
 }
 
+async function showsTheContentOfKeys(page) {
+  await clients[0].set('letter', 'Dear Zoë,\nKäse');
+  await page.fill('#key', 'letter');
+  await sees(page, '#found code', 'Dear Zoë');
+  assert.equal(await page.locator('#found code').first().innerText(), 'Dear Zoë,\nKäse');
+  await clients[0].set('report', 'Chapter 1. '.repeat(500), 'EX', 1000);
+  await page.fill('#key', 'report');
+  await sees(page, '#found tr', /string, 5.5 kB, .* expires in/);
+  await sees(page, '#content', /The string has 5,500 bytes.*Chapter 1.*…/);
+  await clients[0].hset('user:1', Object.fromEntries(Array.from({ length: 25 }, (_, i) => [`field${i}`, `value ${i}`])));
+  await page.fill('#key', 'user:1');
+  await sees(page, '#content', /The hash has 25 fields.*field\d+value \d+/);
+}
+
+/** Its connection is its own, so that no other command waits behind it. */
+async function showsALoneSlowCommand(page) {
+  const busy = 'local sum = 0 for i = 1, 10000000 do sum = sum + i % 7 end return sum';
+  const own = clients[1].duplicate();
+  await page.evaluate(() => {
+    const output = document.querySelector('#chart-latency output');
+    globalThis.shown = [];
+    new MutationObserver(() => shown.push(output.textContent)).observe(output, { childList: true });
+  });
+  await own.eval(busy, 0);
+  own.disconnect();
+  const { slowest } = await (await page.waitForResponse(async response =>
+    response.url().endsWith('/slow') && (await response.text()).includes(busy))).json();
+  const micros = Object.values(slowest.find(it => it.command.includes(busy)).micros).reduce((a, b) => a + b);
+  await page.waitForFunction(least => shown.map(text => text.split(' '))
+    .some(([number, unit]) => number * { 'µs': 1, ms: 1e3, s: 1e6 }[unit] >= least), 0.99 * micros);
+  await sees(page, '#slowest li', busy);
+  await page.locator('#latest', { hasNotText: busy }).waitFor();
+  await shoot(page, 'spike');
+}
+
+async function showsWholeTextsInANarrowWindow(page) {
+  const wide = page.viewportSize();
+  await page.setViewportSize({ width: 390, height: 800 });
+  await page.waitForFunction(() => document.documentElement.scrollWidth <= 390);
+  const cut = await page.locator('#hot td, .commands li').evaluateAll(all =>
+    all.filter(it => it.scrollWidth > it.clientWidth).map(it => it.textContent));
+  assert.deepEqual(cut, []);
+  await shoot(page, 'narrow');
+  await page.setViewportSize(wide);
+}
+
 async function followsADeathAndAReturn(page) {
   await page.fill('#key', 'cart:7');
   await have('kill n3');
@@ -95,8 +116,9 @@ async function followsADeathAndAReturn(page) {
   await sees(page, '#found tr', /^n1currentmilk/);
   await sees(page, '#found tr', /^n3no answer/);
   await sees(page, '#chart-hints output', /[1-9]/);
+  await sees(page, '#repairs', /Hints wait for n3: [1-9]/);
   await shoot(page, 'node-down');
-  await have('start n3');
+  await have('start');
   await sees(page, '#summary', '3 of 3 nodes up');
   await sees(page, '#found tr', /^n3currentmilk, bread, Käse/);
   await sees(page, '#chart-hints output', /^0$/);
@@ -141,20 +163,18 @@ async function main(browser) {
   await underLoad(async () => {
     await showsTheActivityOfOtherNodes(page);
     await showsAKeyAsTextByTheKeyboard(page);
+    await showsTheContentOfKeys(page);
+    await showsALoneSlowCommand(page);
+    await showsWholeTextsInANarrowWindow(page);
     await followsADeathAndAReturn(page);
   });
+  await have('kill n2');
+  await have('kill n3');
+  await sees(page, '#summary', '100 % of the slots refuse requests · 1 of 3 nodes up');
+  await sees(page, '#notices li:first-child', 'reads and writes fail in 16384 of 16384 slots');
+  await shoot(page, 'two-down');
   await have('kill n1');
-  await page.locator('#lost', { hasText: 'This node does not answer' }).waitFor();
-  assert.deepEqual(faults, []);
-  console.log('passed');
+  await page.locator('#lost', { hasText: 'n1 does not answer' }).waitFor();
 }
 
-chromium.launch({
-  executablePath: process.env.PATH.split(path.delimiter).map(place => path.join(place, 'chromium')).find(existsSync),
-  // The browser reaches no other host, not even for its own updates.
-  args: ['--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1', '--disable-gpu', '--disable-quic'],
-  timeout: PATIENCE_MILLIS,
-}).then(browser => main(browser).finally(() => browser.close())).then(() => process.exit(0), error => {
-  console.error(error, faults);
-  process.exit(1);
-});
+run(main);
