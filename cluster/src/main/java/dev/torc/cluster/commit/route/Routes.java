@@ -178,7 +178,7 @@ public final class Routes {
 
   /**
    * Remoteness is one figure for all slots of a node. So an owner whose data centre has a majority of this anchor comes
-   * first.
+   * first, unless it is far from the other owners there.
    */
   private static int reluctance(NodeId node, int anchor, EventContext context) {
     var fitness = context.fitness(node);
@@ -187,9 +187,11 @@ public final class Routes {
       return fitness.reluctance(anchor);
     }
     var owners = ring.preferenceList(anchor).owned();
-    int local = owners.filtered(owner -> ring.dataCenter(owner).equals(ring.dataCenter(node))).size();
-    int more = 2 * local > owners.size() ? 0 : Remoteness.MAX_STEP + 1;
-    return fitness.withRemoteness(fitness.remoteness() + more).reluctance(anchor);
+    var local = owners.filtered(owner -> ring.dataCenter(owner).equals(ring.dataCenter(node))).nodes();
+    boolean isNearMajority = 2 * local.size() > owners.size()
+        && local.stream().allMatch(owner -> fitness.remoteness() <= context.fitness(owner).remoteness() + 1);
+    return fitness.withRemoteness(fitness.remoteness() + (isNearMajority ? 0 : Remoteness.MAX_STEP + 1))
+        .reluctance(anchor);
   }
 
   private static NodeId first(int anchor, Predicate<NodeId> among, EventContext context) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.Remoteness;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Fitness;
@@ -13,6 +14,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
@@ -20,7 +22,9 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -306,6 +310,29 @@ class StuckRequestTest {
     assertThat(schedule.sendAlone(nodes[0], "INCR a").reply()).isEqualTo(":3");
     assertThat(schedule.count(Effect.Event.BATCH_ABORTED_LOCKED)).isGreaterThan(3);
     assertThat(prepares).isEmpty();
+  }
+
+  @Test
+  void aFarOwnerDoesNotExecuteThoughItsDataCentreHasTheMajority() {
+    var split = new Schedule().begin(SimConfig.calm(3, SimConfig.Sync.ALWAYS, 400).withCenters(2), false, "a");
+    var ring = split.cluster.ring();
+    var byCentre = Routes.executors(ring.preferenceList(Schedule.key("a").slot())).stream()
+        .collect(Collectors.groupingBy(ring::dataCenter)).values().stream()
+        .sorted(Comparator.comparing(List::size)).toList();
+    var alone = split.cluster.node(split.cluster.indexOf(byCentre.getFirst().getFirst()));
+    var far = byCentre.getLast().getFirst();
+    alone.coordinators().forEach(loop -> {
+      loop.onFitness(far, Fitness.FIT.withRemoteness(Remoteness.MAX_STEP - 1));
+      loop.onFitness(byCentre.getLast().getLast(), Fitness.of(Fitness.Trouble.LINK_FAILING));
+      loop.onFitness(alone.id(), Fitness.FIT.withRemoteness(0));
+      loop.executor().routes().useAnchors(alone.moment());
+    });
+    var sent = split.watch((node, effect) -> node.equals(alone) && effect instanceof Effect.Send send
+        && send.message() instanceof PeerMessage.Forward);
+
+    var request = split.send(alone.index(), "INCR a");
+    split.passUntil(request::isAnswered);
+    assertThat(sent).isEmpty();
   }
 
   private void makeFar(int far, long roundTripMillis) {
