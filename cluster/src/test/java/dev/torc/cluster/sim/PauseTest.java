@@ -32,20 +32,31 @@ class PauseTest {
   private static final long NOTICE_MILLIS = 4_000;
   private static final long SICK_AT_MILLIS = 1_500;
   private static final long END_MILLIS = SICK_AT_MILLIS + NOTICE_MILLIS + 1_500;
+  private static final long RETURN_MILLIS = 4_000;
   private static final String QUEUE = "queue";
 
   private SimKernel kernel;
+  private long endMillis;
   private final List<String> faults = new ArrayList<>();
 
   /** Beside a link that loses little, two nodes may choose different executors for seconds, and wait for up to 1 s. */
   @ParameterizedTest
   @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LOSSY")
   void noRequestWaitsForHalfASecond(Sickness sickness) {
-    Seeds.of(2).forEach(seed -> run(seed, sickness));
+    Seeds.of(2).forEach(seed -> run(seed, sickness, false));
     assertThat(faults).isEmpty();
   }
 
-  private void run(long seed, Sickness sickness) {
+  /** The node has missed writes, and becomes the executor again. */
+  @ParameterizedTest
+  @EnumSource(names = {"DEAD", "ONLY_TCP"})
+  void noRequestWaitsForHalfASecondWhenTheNodeReturns(Sickness sickness) {
+    Seeds.of(1).forEach(seed -> run(seed, sickness, true));
+    assertThat(faults).isEmpty();
+  }
+
+  private void run(long seed, Sickness sickness, boolean heals) {
+    endMillis = END_MILLIS + (heals ? RETURN_MILLIS : 0);
     kernel = new SimKernel(seed, Boolean.getBoolean("sim.trace"));
     var config = SimConfig.calm(3, SimConfig.Sync.ALWAYS, NOTICE_MILLIS).drawingThreads();
     var cluster = new SimCluster(kernel, config, new Mutant() {
@@ -67,7 +78,11 @@ class PauseTest {
     cluster.nodes().stream().filter(node -> !node.equals(sick)).forEach(node -> load(cluster, node.index()));
     kernel.runUntil(SICK_AT_MILLIS);
     sickness.begin(sick);
-    kernel.runUntil(END_MILLIS + 2 * LONGEST_MILLIS);
+    kernel.runUntil(END_MILLIS);
+    if (heals) {
+      sickness.end(sick);
+    }
+    kernel.runUntil(endMillis + 2 * LONGEST_MILLIS);
 
     kernel.trace().forEach(System.out::println);
     cluster.clients().checkAllAnswered();
@@ -91,7 +106,7 @@ class PauseTest {
         faults.add("seed " + kernel.seed() + ": " + lines.apply(turn) + " of " + sentMillis + " ms gets " + reply
             + " after " + tookMillis + " ms");
       }
-      if (kernel.now() < END_MILLIS) {
+      if (kernel.now() < endMillis) {
         kernel.after(5, () -> repeat(connection, lines, turn + 1));
       }
     });

@@ -4,7 +4,7 @@ import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimNode;
 import java.util.function.Predicate;
 
-/** A fault of one node that never ends. */
+/** A lasting fault of one node. */
 public enum Sickness {
   DEAD,
   FULL_DISK,
@@ -59,6 +59,19 @@ public enum Sickness {
         kernel.after(700, node::start);
       });
       default -> disturbLinks(node, cluster.node((node.index() + 1) % cluster.nodes().size()));
+    }
+  }
+
+  /** Only for a fault that does not repeat itself. */
+  public void end(SimNode node) {
+    node.cluster().kernel().trace(() -> "HEALED " + this + " " + node.index());
+    node.disk().makeRoom();
+    node.disk().fail(false);
+    node.disk().take(1);
+    node.cluster().network().heal();
+    node.cluster().network().endDisturbances();
+    if (!node.isUp()) {
+      node.start();
     }
   }
 

@@ -217,6 +217,12 @@ public final class SimNetwork {
     tail = 0;
   }
 
+  /** Ends {@link #dropDatagrams} and {@link #disturbConnections}. */
+  public void endDisturbances() {
+    withoutDatagrams = -1;
+    hiddenMillis = envelope -> 0;
+  }
+
   private void letGo() {
     for (var it : List.copyOf(held)) {
       if (clogs[it.envelope.from][it.to] == 0) {
