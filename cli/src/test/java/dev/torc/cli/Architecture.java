@@ -42,7 +42,7 @@ record Architecture(String root) {
   private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "batch", "table",
       "wire",
       "storage", "message", "migration", "copies", "disk",
-      "policy", "requirement", "version",
+      "broadcast", "policy", "requirement", "version",
       "link", "ring", "key", "time");
 
   /**

@@ -6,6 +6,7 @@ import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Lookups;
 import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.Streams;
 import dev.torc.commands.type.AnyKeys;
@@ -43,7 +44,7 @@ public record CommandInterpreter(CommandLimits limits) {
    * @param lastIds see {@link CommandRun#lastIds}
    */
   public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest,
-      List<Long> lastIds) {}
+      List<Long> lastIds, Lookups lookups) {}
 
   /** Whether the reply depends only on keys. Other commands need a connection, a node or the versions of a key. */
   public static boolean executes(Command command) {
@@ -77,9 +78,9 @@ public record CommandInterpreter(CommandLimits limits) {
 
   private static Executed execute(Command command, CommandRun run) {
     try {
-      return new Executed(reply(command, run), run.events(), false, run.rest(), run.lastIds());
+      return new Executed(reply(command, run), run.events(), false, run.rest(), run.lastIds(), run.lookups());
     } catch (CommandError refused) {
-      return new Executed(refused.reply(), run.events(), run.isOverLimit(), Optional.empty(), List.of());
+      return new Executed(refused.reply(), run.events(), run.isOverLimit(), Optional.empty(), List.of(), run.lookups());
     }
   }
 

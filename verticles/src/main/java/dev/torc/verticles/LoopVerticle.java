@@ -1,5 +1,6 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordinator.Coordinator;
 import dev.torc.cluster.effect.Bundles;
@@ -7,7 +8,6 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
@@ -24,8 +24,6 @@ import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.PubSubCommand;
-import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
@@ -147,6 +145,7 @@ final class LoopVerticle extends VerticleBase {
         node.shared().carry((nodes, message) -> post(unsent, nodes, message));
         vertx.setPeriodic(NodeSentinel.TICK_MILLIS, timer -> node.sentinel().onTick(links::isLive));
         node.notifications().invalidations().start(context, this::lateWrites);
+        node.notifications().broadcast().start(context, peer -> shell.estimates().distanceMicros(peer) / 1_000);
       }
     });
   }
@@ -159,7 +158,8 @@ final class LoopVerticle extends VerticleBase {
   /** From any thread. Beyond the limit, a client's message is lost, as it is on a link that is full. */
   private void post(LoopBacklog unsent, List<NodeId> nodes, PeerMessage message) {
     boolean isOfClient = message instanceof PeerMessage.Notice it
-        && (it.subject() == PeerMessage.Subject.CHANNEL || it.subject() == PeerMessage.Subject.SHARD);
+        && (it.subject() == PeerMessage.Subject.CHANNEL || it.subject() == PeerMessage.Subject.SHARD
+            || (it.subject() == PeerMessage.Subject.ENVELOPE && it.text().size() > 0));
     if (!isOfClient || !unsent.isFull()) {
       long bytes = Bundles.bytes(message);
       var sending = node.memory().published().counted(bytes,
@@ -170,8 +170,11 @@ final class LoopVerticle extends VerticleBase {
 
   private void onNotice(PeerMessage.Notice it) {
     switch (it.subject()) {
-      case CHANNEL -> node.clients().channels().deliver(new PubSubCommand.Publish(Kind.CHANNEL, it.name(), it.text()));
-      case SHARD -> node.clients().channels().deliver(new PubSubCommand.Publish(Kind.SHARD, it.name(), it.text()));
+      case ENVELOPE -> node.notifications().broadcast().onEnvelope(it);
+      case CHANNEL -> node.notifications().broadcast().onNotice(Message.Kind.CHANNEL, it);
+      case SHARD -> node.notifications().broadcast().onNotice(Message.Kind.SHARD, it);
+      case KEY -> node.notifications().broadcast().onNotice(Message.Kind.EVENT, it);
+      case CLIENTS -> commands.otherClients().onQuestion(it);
       case CENSUS -> Polls.answer(it, node.clients().census().answer(it.text()), node.shared());
       case SLOW_LOG -> Polls.answer(it, new TimeReports(node).answer(it.text()), node.shared());
       case FIGURES -> Polls.answer(it, NodeFigures.of(node).encoded(), node.shared());
@@ -190,7 +193,6 @@ final class LoopVerticle extends VerticleBase {
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);
       case CHANGED -> node.notifications().invalidations().onReport(it);
-      case KEY -> node.notifications().onSent(KeyEvent.decode(it.text()), it.name());
     }
   }
 
@@ -309,6 +311,9 @@ final class LoopVerticle extends VerticleBase {
 
   private void onPulse() {
     clients.onPulse();
+    if (!tasks.isEmpty()) {
+      node.clients().polls().onPulse(shell::isLive);
+    }
     machines.onTick();
   }
 
@@ -316,6 +321,7 @@ final class LoopVerticle extends VerticleBase {
     if (!tasks.isEmpty() && !ring.isEmpty()) {
       commands.onSecond();
       node.notifications().arrivals().onSecond();
+      node.notifications().broadcast().onSecond();
       distances.onSecond(node.view());
     }
     clients.onTick();

@@ -89,7 +89,7 @@ public sealed interface PeerMessage {
     SHARD,
     /** A question about the clients that listen to channels. */
     CENSUS,
-    /** The answer to such a question, or to one about the slow log or the figures. */
+    /** The answer to any question. */
     COUNTED,
     /** Something has happened to a key. */
     KEY,
@@ -124,11 +124,15 @@ public sealed interface PeerMessage {
     /** A question that is answered when a changed setting is in force at the receiver. From format 5 on. */
     SETTING,
     /** The slot map of the sender announces these slots at the receiver, unlike usual. From format 7 on. */
-    STAND_IN;
+    STAND_IN,
+    /** An envelope of the broadcast of messages and events. It replaces the three older subjects. From format 7 on. */
+    ENVELOPE,
+    /** A question that names, lists or pauses the connections of the receiver. From format 7 on. */
+    CLIENTS;
 
     /** Whether notices with such subjects arrive in their order, whatever their sizes are. */
     public boolean keepsOrder() {
-      return this == CHANNEL || this == SHARD || this == KEY || this == ADDED || this == ENTRIES;
+      return this == ENVELOPE || this == CHANNEL || this == SHARD || this == KEY || this == ADDED || this == ENTRIES;
     }
   }
 

@@ -1,9 +1,12 @@
 package dev.torc.cluster.notification;
 
+import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Content;
+import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
@@ -38,6 +41,11 @@ public record KeyEvent(Kind kind, Key key) {
     public static final Kind HSET = new Kind('h', "hset");
   }
 
+  /** An event of the interpreter. */
+  public static KeyEvent of(KeyspaceEvent event) {
+    return new KeyEvent(new Kind(event.letter(), event.name()), Key.of(event.key().database(), event.key().name()));
+  }
+
   /** The events of a write of a whole key, in the order in which Redis sends them. Empty unless it was applied. */
   public static List<KeyEvent> of(Request request, Outcome outcome) {
     return switch (request) {
@@ -57,6 +65,12 @@ public record KeyEvent(Kind kind, Key key) {
     return keepsExpiry || content.expiresAtMillis() == Content.NEVER
         ? List.of(new KeyEvent(Kind.SET, key))
         : List.of(new KeyEvent(Kind.SET, key), new KeyEvent(Kind.EXPIRE, key));
+  }
+
+  /** For a key that has expired, the name of the message is the present time. */
+  public Message asMessage(long wallMillis) {
+    return new Message(Message.Kind.EVENT, kind.equals(Kind.EXPIRED) ? BigEndian.of(wallMillis) : Bytes.EMPTY,
+        encoded());
   }
 
   /** The form that nodes exchange. */

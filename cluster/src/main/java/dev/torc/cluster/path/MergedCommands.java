@@ -8,6 +8,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
@@ -140,7 +141,7 @@ final class MergedCommands {
   /** A key that has expired is only hidden here. Its event follows when it is deleted. */
   private void sendEvents(Key written, CommandInterpreter.Executed executed) {
     executed.events().stream().filter(event -> event.letter() != 'x' && event.key().name().equals(written.bytes()))
-        .forEach(requests.events()::send);
+        .map(KeyEvent::of).forEach(requests.events()::send);
   }
 
   /** The runs of one command, and the reads between them. */
@@ -201,6 +202,7 @@ final class MergedCommands {
       var writes = run.writes();
       return () -> {
         requests.onSeen(hlc);
+        requests.events().onLookups(executed.lookups());
         write(writes, 0, executed, by, reply);
       };
     }
@@ -209,7 +211,7 @@ final class MergedCommands {
       var encoded = RespBuffer.inPieces();
       RespEncoder.encode(executed.reply(), by.version(), encoded);
       return new CommandInterpreter.Executed(ProgramReplies.of(Bytes.of(encoded.takeWhole())), executed.events(),
-          executed.isTooLarge(), executed.rest(), executed.lastIds());
+          executed.isTooLarge(), executed.rest(), executed.lastIds(), executed.lookups());
     }
 
     private void read(List<Need.Look> looks) {

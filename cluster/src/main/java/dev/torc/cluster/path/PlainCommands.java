@@ -9,6 +9,7 @@ import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ValueReplies;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
+import dev.torc.commands.run.Lookups;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Command;
@@ -58,13 +59,14 @@ final class PlainCommands {
         return;
       }
       var latest = ValueReplies.latest(found, requests.loop());
-      if (latest.isEmpty() || !latest.get().content().isCollection()) {
-        reply.accept(ValueReplies.bulk(latest));
-      } else if (latest.get().content().collection().type() == ValueType.HASH) {
+      if (latest.isPresent() && latest.get().content().collection().type() == ValueType.HASH) {
         onHash.run();
-      } else {
-        reply.accept(RespValue.error(Errors.WRONG_TYPE));
+        return;
       }
+      onLookups(latest.isPresent() ? 1 : 0, 1);
+      reply.accept(latest.isEmpty() || !latest.get().content().isCollection()
+          ? ValueReplies.bulk(latest)
+          : RespValue.error(Errors.WRONG_TYPE));
     });
   }
 
@@ -89,7 +91,9 @@ final class PlainCommands {
           if (types.contains(Optional.of(ValueType.HASH))) {
             onHash.run();
           } else {
-            reply.accept(RespValue.integer(types.stream().filter(Optional::isPresent).count()));
+            int found = (int) types.stream().filter(Optional::isPresent).count();
+            onLookups(found, types.size());
+            reply.accept(RespValue.integer(found));
           }
         });
   }
@@ -101,10 +105,14 @@ final class PlainCommands {
       if (ValueReplies.certain(outcome, Selected.NONE) instanceof Outcome.Refused unknown) {
         return OutcomeReplies.error(unknown);
       }
-      values.add(
-          ValueReplies.bulk(ValueReplies.latest((Outcome.Found) outcome, requests.loop())
-              .filter(it -> !it.content().isCollection())));
+      var latest = ValueReplies.latest((Outcome.Found) outcome, requests.loop());
+      onLookups(latest.isPresent() ? 1 : 0, 1);
+      values.add(ValueReplies.bulk(latest.filter(it -> !it.content().isCollection())));
     }
     return RespValue.array(values);
+  }
+
+  private void onLookups(int hits, int keys) {
+    requests.events().onLookups(new Lookups(hits, keys - hits));
   }
 }

@@ -18,6 +18,15 @@ public record Dot(long actor, long hlc) implements Comparable<Dot> {
    * entries, and no other element. No replica draws it.
    */
   public static final long ENTRIES = 0x7374_7265_616d_7321L;
+  /**
+   * Stamps no value. Its entry in a key's vector marks the last commit that had messages or events. No replica draws it.
+   */
+  public static final long ANNOUNCED = 0x616e_6e6f_756e_6365L;
+
+  /** Whether no replica may draw this actor. */
+  public static boolean isReserved(long actor) {
+    return actor == BATCHES || actor == ENTRIES || actor == ANNOUNCED;
+  }
 
   @Override
   public int compareTo(Dot other) {

@@ -23,7 +23,7 @@ public record Publication(Dot mark) {
 
   /** @param random a positive number that no other publication has */
   public static Publication begin(long random, long hlc) {
-    return new Publication(new Dot(random == Dot.BATCHES || random == Dot.ENTRIES ? Long.MAX_VALUE : random, hlc));
+    return new Publication(new Dot(Dot.isReserved(random) ? Long.MAX_VALUE : random, hlc));
   }
 
   /** A later one with the same actors, at this time if possible. */

@@ -35,6 +35,7 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
@@ -356,6 +357,11 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
 
   @Override
   public boolean isOn() { return false; }
+
+  @Override
+  public void onCommitted(KeyspaceEvent event) {
+    send(KeyEvent.of(event));
+  }
 
   @Override
   public void send(KeyEvent event) {

@@ -302,6 +302,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public List<KeyLink> link() {
+    return inner.link();
+  }
+
+  @Override
   public boolean hasGuessed() {
     return inner.hasGuessed();
   }

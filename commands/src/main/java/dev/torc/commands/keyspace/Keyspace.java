@@ -118,6 +118,11 @@ public interface Keyspace {
   /** The number of keys and elements that the current request has written. */
   long writtenRecords();
 
+  /** The present program has messages or events. Notes that in each key that it has written. */
+  default List<KeyLink> link() {
+    return List.of();
+  }
+
   /** Whether the run has guessed, and will be discarded. An exception is no fault then. */
   default boolean hasGuessed() {
     return false;

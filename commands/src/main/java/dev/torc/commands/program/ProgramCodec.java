@@ -1,7 +1,9 @@
 package dev.torc.commands.program;
 
+import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Lookups;
 import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
@@ -35,10 +37,12 @@ final class ProgramCodec {
   private static final int TRANSACTION = 5;
   private static final int FIND = 6;
   private static final int PART = 7;
-  /** The flags of a result. Entries are from format 5 on, and calls from format 6 on. */
+  /** The flags of a result. Entries are from format 5 on, calls from format 6, and the rest from 7. */
   private static final int TOO_LARGE = 1;
   private static final int HAS_ENTRIES = 2;
   private static final int HAS_CALLS = 4;
+  private static final int HAS_LINKS = 8;
+  private static final int HAS_LOOKUPS = 16;
   private static final int USUAL_BYTES = 128;
   private static final BiConsumer<Bytes, ByteWriter> WORD = (word, out) -> out.bytes(word);
 
@@ -145,7 +149,14 @@ final class ProgramCodec {
   /** The reply comes last, so that a large one fills its buffer exactly. */
   private static void write(ProgramResult result, ByteWriter out) {
     out.u8((result.isTooLarge() ? TOO_LARGE : 0) | (result.entries().isEmpty() ? 0 : HAS_ENTRIES)
-        | (result.calls().isEmpty() ? 0 : HAS_CALLS));
+        | (result.calls().isEmpty() ? 0 : HAS_CALLS) | (result.links().isEmpty() ? 0 : HAS_LINKS)
+        | (result.lookups().isEmpty() ? 0 : HAS_LOOKUPS));
+    if (!result.links().isEmpty()) {
+      out.all(result.links(), KeyLink::write);
+    }
+    if (!result.lookups().isEmpty()) {
+      out.varint(result.lookups().hits()).varint(result.lookups().misses());
+    }
     if (!result.entries().isEmpty()) {
       out.all(result.entries(), AddedEntries::write);
     }
@@ -167,7 +178,12 @@ final class ProgramCodec {
   }
 
   private static ProgramResult result(ByteReader in) {
-    int flags = in.below(2 * HAS_CALLS);
+    int flags = in.below(2 * HAS_LOOKUPS);
+    var links = flagged(flags & HAS_LINKS, in, KeyLink::read);
+    var lookups = (flags & HAS_LOOKUPS) == 0 ? Lookups.NONE : new Lookups(in.intVarint(), in.intVarint());
+    if (lookups.isEmpty() && (flags & HAS_LOOKUPS) != 0) {
+      throw new MalformedException("no lookups have no flag");
+    }
     var entries = flagged(flags & HAS_ENTRIES, in, AddedEntries::read);
     var calls = flagged(flags & HAS_CALLS, in,
         it -> new ProgramResult.Called(it.below(KeyspaceCommand.DATABASES), new ShownCommand(words(it), it.bool())));
@@ -179,7 +195,7 @@ final class ProgramCodec {
     var denials = in.all(it -> new ProgramResult.Denied(it.oneOf(Denial.Subject.values()), it.bytes()));
     var fingerprints = in.all(ByteReader::varint);
     return new ProgramResult(in.bytes(), (flags & TOO_LARGE) != 0, rest, events, messages, denials, fingerprints,
-        entries, calls);
+        entries, calls, links, lookups);
   }
 
   private static <T> List<T> flagged(int flag, ByteReader in, Function<ByteReader, T> form) {

@@ -33,8 +33,8 @@ public interface ProgramHost {
     return Segmentation.NEVER;
   }
 
-  /** Whether all members keep room for the merge of a large batch. Otherwise a large removal runs in parts. */
-  default boolean maySpill() {
+  /** Whether all members keep room for the merge of a large batch, and read the links and lookups of a result. */
+  default boolean hasFormatSeven() {
     return true;
   }
 

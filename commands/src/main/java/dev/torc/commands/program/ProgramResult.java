@@ -1,6 +1,8 @@
 package dev.torc.commands.program;
 
+import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Lookups;
 import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
@@ -24,10 +26,12 @@ import java.util.stream.IntStream;
  * @param fingerprints of the keys of WATCH, in their order. For an XREAD that waits, the state of a key is an id
  * @param entries what it has added to the followed streams of its request
  * @param calls the commands of its scripts, if the request is monitored
+ * @param links of the keys that it has written, if it has messages or wanted events
  */
 public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
     List<Message> messages,
-    List<Denied> denials, List<Long> fingerprints, List<AddedEntries> entries, List<Called> calls) {
+    List<Denied> denials, List<Long> fingerprints, List<AddedEntries> entries, List<Called> calls,
+    List<KeyLink> links, Lookups lookups) {
   /** @param step the place of the script in its transaction */
   public record Message(int step, PubSubCommand.Publish publish) {}
 
@@ -38,7 +42,16 @@ public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest
   public record Denied(Denial.Subject subject, Bytes object) {}
 
   ProgramResult withoutCalls() {
-    return new ProgramResult(reply, isTooLarge, rest, events, messages, denials, fingerprints, entries, List.of());
+    return new ProgramResult(reply, isTooLarge, rest, events, messages, denials, fingerprints, entries, List.of(),
+        links, lookups);
+  }
+
+  /** For a transaction: whether it has run. */
+  public boolean isArray() { return reply.at(0) == '*' && reply.at(1) != '-'; }
+
+  /** Whether subscribers or waiting clients may have to learn of it. */
+  public boolean hasNews() {
+    return !events.isEmpty() || !messages.isEmpty() || !links.isEmpty();
   }
 
   /** The ids after which an XREAD has found nothing. Empty for other results. */

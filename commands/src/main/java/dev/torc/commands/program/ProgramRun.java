@@ -1,6 +1,7 @@
 package dev.torc.commands.program;
 
 import dev.torc.commands.CommandInterpreter;
+import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SpillFailed;
@@ -9,6 +10,7 @@ import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Lookups;
 import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
@@ -92,6 +94,8 @@ final class ProgramRun {
   private int database;
   private int step;
   private boolean isTooLarge;
+  private boolean hasLaterStep;
+  private Lookups lookups = Lookups.NONE;
   /** Whether a command of the present step was refused at a limit. A script may catch that error. */
   private boolean hasReachedLimit;
   private Optional<Rest> rest = Optional.empty();
@@ -114,6 +118,7 @@ final class ProgramRun {
   ProgramResult result() {
     int savepoint = keyspace.savepoint();
     List<AddedEntries> entries = List.of();
+    List<KeyLink> links = List.of();
     try {
       keyspace.onProgram();
       if (keyspace.wasKilled()) {
@@ -122,6 +127,7 @@ final class ProgramRun {
       run();
       entries = setting.followed.take(keyspace.writtenBytes() - firstBytes,
           () -> new CommandRun(keyspace, input(false), interpreter.limits()));
+      links = announces() && setting.host.hasFormatSeven() ? keyspace.link() : links;
     } catch (Unavailable miss) {
       throw miss;
     } catch (Stopped stopped) {
@@ -138,7 +144,14 @@ final class ProgramRun {
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }
     return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints,
-        entries, setting.trace.map(ScriptTrace::take).orElse(List.of()));
+        entries, setting.trace.map(ScriptTrace::take).orElse(List.of()), links,
+        !lookups.isEmpty() && setting.host.hasFormatSeven() ? lookups : Lookups.NONE);
+  }
+
+  /** A step that the client's node runs after the commit may be a PUBLISH. */
+  private boolean announces() {
+    return hasLaterStep || !messages.isEmpty()
+        || (setting.events.isOn() && events.stream().anyMatch(event -> setting.events.sends(event.letter())));
   }
 
   /** The size of the reply, with the events and the messages. */
@@ -205,6 +218,7 @@ final class ProgramRun {
       throw new Stopped("ERR the command writes more than " + maxBytes + " bytes (setting: memory)" + NOTHING_WRITTEN);
     }
     rest = executed.rest();
+    lookups = executed.lookups();
     fingerprints = executed.lastIds();
     keep(executed.events(), BlockingCommand.waits(command));
     answer(executed.reply());
@@ -214,7 +228,7 @@ final class ProgramRun {
     if (program.work() instanceof Program.Part) {
       return CommandLimits.Parts.SMALL;
     }
-    return setting.host.maySpill() ? CommandLimits.Parts.NONE : CommandLimits.Parts.OF_FORMAT_SIX;
+    return setting.host.hasFormatSeven() ? CommandLimits.Parts.NONE : CommandLimits.Parts.OF_FORMAT_SIX;
   }
 
   /** Runs a command of a transaction or a script. */
@@ -228,6 +242,7 @@ final class ProgramRun {
         onLimit(interpreter.limits().error());
       }
       checkWrites();
+      lookups = lookups.plus(executed.lookups());
       keep(executed.events(), false);
       return executed.reply();
     }
@@ -311,7 +326,10 @@ final class ProgramRun {
     return switch (next) {
       case Program.Words words -> run(setting.parser.parse(words.words()), false);
       case Program.Call call -> run(call);
-      case Program.Later later -> RespValue.NIL;
+      case Program.Later later -> {
+        hasLaterStep = true;
+        yield RespValue.NIL;
+      }
     };
   }
 

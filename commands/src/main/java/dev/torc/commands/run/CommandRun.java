@@ -37,6 +37,8 @@ public final class CommandRun {
   private final List<KeyspaceEvent> events = new ArrayList<>();
   private long readBytes;
   private long expiredBytes;
+  private int hits;
+  private int misses;
   private boolean hasTooManyElements;
   private Optional<Rest> rest = Optional.empty();
   private List<Long> lastIds = List.of();
@@ -126,9 +128,17 @@ public final class CommandRun {
   public Optional<Root> read(KeyName key) {
     var root = find(key);
     if (root.isEmpty()) {
+      misses++;
       events.add(new KeyspaceEvent('m', "keymiss", key));
+    } else {
+      hits++;
     }
     return root;
+  }
+
+  /** Those of {@link #read}. */
+  public Lookups lookups() {
+    return hits + misses == 0 ? Lookups.NONE : new Lookups(hits, misses);
   }
 
   public Optional<Root> findString(Bytes name) {

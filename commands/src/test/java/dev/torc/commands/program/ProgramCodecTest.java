@@ -2,8 +2,10 @@ package dev.torc.commands.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Lookups;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
@@ -51,12 +53,23 @@ class ProgramCodecTest {
     var results = List.of(
         new ProgramResult(WORD, true, Optional.of(new Rest(200, Optional.of(new IndexRange(1, -1)))),
             List.of(new KeyspaceEvent('g', "del", KEY)), List.of(new ProgramResult.Message(130, publish)),
-            List.of(new ProgramResult.Denied(Denial.Subject.KEY, WORD)), List.of(500L), List.of(), List.of()),
+            List.of(new ProgramResult.Denied(Denial.Subject.KEY, WORD)), List.of(500L), List.of(), List.of(),
+            List.of(), Lookups.NONE),
         new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
-            List.of(), List.of()));
+            List.of(), List.of(), List.of(), Lookups.NONE));
     var encoded = ProgramResult.encode(results);
     assertThat(HexFormat.of().formatHex(encoded.array())).isEqualTo(
         "020101c8010101ffffffffffffffffff0101670364656c030177018201000177000101017701f40301770000000000000177");
+    assertThat(ProgramResult.decode(encoded)).isEqualTo(results);
+  }
+
+  @Test
+  void aResultKeepsItsLinksAndItsLookups() {
+    var results = List.of(new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
+        List.of(), List.of(), List.of(new KeyLink(-1, 0, 2)), new Lookups(3, 0)));
+    var encoded = ProgramResult.encode(results);
+    assertThat(HexFormat.of().formatHex(encoded.array()))
+        .isEqualTo("011801ffffffffffffffff00000000000000000000000000000002030000000000000177");
     assertThat(ProgramResult.decode(encoded)).isEqualTo(results);
   }
 }

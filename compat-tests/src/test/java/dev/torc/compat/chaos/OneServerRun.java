@@ -18,7 +18,8 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * A cluster grows from one node to three and to five, while the clients of a {@link OneServerWorkload} use it. At each
+ * A cluster grows from one node to three and to five, while the clients of a {@link OneServerWorkload} and
+ * the {@link OneServerListeners} use it. At each
  * size it has a kill and a power cut of all nodes. With several nodes it also has slow links while slots move, and a
  * partition. Each fault lasts until it has shown its effect, and the clients have had further results.
  * {@code -Doneserver.seed=N} draws other commands and victims.
@@ -49,12 +50,14 @@ final class OneServerRun {
 
   private Optional<String> run(String... settings) {
     NativeCode.assumePossible();
+    OneServerListeners listeners;
     try (var prepared = NetworkedCluster.prepare("one-server", MAX_NODES, settings)) {
       cluster = prepared;
       machines = IntStream.range(0, MAX_NODES).mapToObj(node -> PowerSupply.of(cluster, node)).toList();
       cluster.found(1);
       var clients = OneServerClients.start(cluster, workload, random);
-      try (clients) {
+      listeners = new OneServerListeners(cluster, random);
+      try (clients; listeners) {
         awaitResults();
         stopProcesses();
         for (int nodes = 3; nodes <= MAX_NODES; nodes += 2) {
@@ -68,7 +71,7 @@ final class OneServerRun {
     var tally = workload.tally();
     assertThat(tally.results()).as("results, of %s", tally).isGreaterThan(tally.failed() / 2);
     assertThat(workload.listings()).as("listings of keys, beside the final one").isGreaterThan(1);
-    var violation = workload.violation();
+    var violation = workload.violation().or(listeners::violation);
     report("seed " + SEED + ": " + violation.orElse("one server"));
     return violation;
   }

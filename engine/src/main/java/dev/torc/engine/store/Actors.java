@@ -50,7 +50,7 @@ final class Actors {
   /** A new random actor. */
   long fresh() {
     long id = ids.nextLong();
-    return id == NONE || id == Dot.BATCHES || id == Dot.ENTRIES ? fresh() : id;
+    return id == NONE || Dot.isReserved(id) ? fresh() : id;
   }
 
   /** Replaces the slot's actor with the next write, if the version may contain it. */

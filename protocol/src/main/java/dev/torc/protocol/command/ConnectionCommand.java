@@ -89,7 +89,7 @@ public sealed interface ConnectionCommand extends Command {
         ConnectionCommand {}
 
   /**
-   * CLIENT PAUSE: this node delays commands for this time.
+   * CLIENT PAUSE: commands are delayed for this time.
    *
    * @param all whether reads are delayed too
    */

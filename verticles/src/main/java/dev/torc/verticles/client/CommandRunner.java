@@ -36,6 +36,7 @@ import dev.torc.verticles.client.command.ExplainCommand;
 import dev.torc.verticles.client.command.Invalidations;
 import dev.torc.verticles.client.command.LossCommand;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.command.OtherClients;
 import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.PubSubCommands;
 import dev.torc.verticles.client.command.SessionCommands;
@@ -74,6 +75,7 @@ public final class CommandRunner implements CommandHandler {
   private final ServerCommands server;
   private final AclCommands users;
   private final ConnectionCommands connections;
+  private final OtherClients otherClients;
   private final PubSubCommands messages;
   private final ScriptCommands scripts;
   private final SettingWaits settings;
@@ -114,11 +116,12 @@ public final class CommandRunner implements CommandHandler {
     this.backups = new BackupCommands(vertx, node.backups(), () -> Warnings.unproven(node));
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);
-    this.connections = new ConnectionCommands(node.clients(), () -> node.view().users(),
+    this.connections = new ConnectionCommands(() -> node.view().users(),
         config.cluster().announceReplicas());
-    this.messages = new PubSubCommands(vertx, node.clients(), node.shared(), node.memory().published());
+    this.messages = new PubSubCommands(node, context);
+    this.otherClients = new OtherClients(node, context);
     this.scripts = new ScriptCommands(this, messages, keys, node, interpreter, shell, context);
-    this.settings = new SettingWaits(node, context, shell::isLive, scripts::readStored);
+    this.settings = new SettingWaits(node, context, scripts::readStored);
   }
 
   public KeyCommands keys() {
@@ -129,6 +132,11 @@ public final class CommandRunner implements CommandHandler {
   public void onSecond() {
     scripts.readStored(() -> {});
     server.onSecond();
+  }
+
+  @Override
+  public boolean mayListen(Command command, ClientConnection connection, Runnable later) {
+    return messages.mayListen(command, connection, later);
   }
 
   @Override
@@ -160,8 +168,11 @@ public final class CommandRunner implements CommandHandler {
         keyspace.run(request, connection.session().scope().slots(request, view.get(), scanScope), by, reply);
       case ServerCommand request -> server.run(request, connection, by, reply);
       case AclCommand request -> users.run(request, by, reply);
-      case PubSubCommand request -> messages.run(request, connection, reply);
-      case ConnectionCommand.ClientTracking request -> invalidations.track(request, connection, context, reply);
+      case PubSubCommand request -> messages.run(request, connection, by, reply);
+      case ConnectionCommand.ClientTracking request -> otherClients.findRedirect(request, connection, by, reply,
+          isElsewhere -> invalidations.track(request, isElsewhere, connection, context, reply));
+      case ConnectionCommand request when CommandHandler.concernsOthers(request) ->
+        otherClients.run(request, connection, reply);
       case ConnectionCommand.Sync request ->
         new SnapshotSender(this, connection, by, memory, context).start(data, reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
@@ -209,6 +220,10 @@ public final class CommandRunner implements CommandHandler {
 
   public SettingWaits settings() {
     return settings;
+  }
+
+  public OtherClients otherClients() {
+    return otherClients;
   }
 
   public PopReceipts receipts() {

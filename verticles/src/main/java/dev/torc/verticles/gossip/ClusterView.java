@@ -85,6 +85,17 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
     return Collections.binarySearch(alive, node) >= 0;
   }
 
+  /** The other members that are up, and that this node can reach. */
+  public List<NodeId> othersAlive() {
+    return members.stream().map(Member::id).filter(node -> !node.equals(self.id()) && isAlive(node)).toList();
+  }
+
+  /** The members that have not left, apart from this node. */
+  public List<NodeId> others() {
+    return members.stream().filter(it -> it.state() != MemberState.LEFT && !it.id().equals(self.id())).map(Member::id)
+        .toList();
+  }
+
   /** Whether the process of a member is about to end. */
   public boolean isStopping(NodeId node) {
     return member(node).filter(it -> it.service() == Member.Service.STOPPING).isPresent();

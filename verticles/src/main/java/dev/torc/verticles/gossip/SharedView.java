@@ -1,6 +1,5 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.ring.NodeId;
@@ -163,18 +162,12 @@ public final class SharedView {
     outlet.accept(List.of(to), message);
   }
 
-  /**
-   * Posts a notice to all other members that are up.
-   *
-   * @return the number of members
-   */
-  public int postToAll(PeerMessage.Notice notice) {
-    var others = current.members().stream().filter(it -> !it.id().equals(current.self().id())
-        && current.isAlive(it.id())).map(Member::id).toList();
+  /** Posts a notice to all other members that are up. */
+  public void postToAll(PeerMessage.Notice notice) {
+    var others = current.othersAlive();
     if (!others.isEmpty()) {
       outlet.accept(others, notice);
     }
-    return others.size();
   }
 
   /** Passes a message about the topology on. Without gossip it is lost, and its sender asks again. */

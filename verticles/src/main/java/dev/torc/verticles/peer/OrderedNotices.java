@@ -6,6 +6,7 @@ import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.NodeMemory;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -14,11 +15,12 @@ import java.util.function.Supplier;
  * connection waits here, and later ones wait behind it. They count as published, so publishers slow down meanwhile.
  *
  * <p>
- * A frozen or slow peer must not stop the publishers. If a notice has waited for two seconds and some round trips, all
+ * A frozen or slow peer must not stop the publishers. While no notice leaves, those that wait do not count. If a notice has waited for two seconds and some round trips, all
  * that wait are dropped. Further ones then wait only after the connection has drained.
  */
 final class OrderedNotices {
   private static final long STALLED_NANOS = 2_000_000_000L;
+  private static final long FROZEN_NANOS = 300_000_000L;
   /** A connection needs them to reach its rate. */
   private static final int ROUND_TRIPS = 4;
 
@@ -27,6 +29,10 @@ final class OrderedNotices {
   private final LoopBacklog published;
   private final LoopBacklog own;
   private boolean isStalled;
+  private boolean hasMoved;
+  private long movedNanos;
+  /** Each one ends the count of a waiting notice as published. The latest ones lack that if the peer is frozen. */
+  private final Deque<Runnable> counted = new ArrayDeque<>(0);
 
   /** See {@link FrameSocket#sendInOrder}. */
   interface Outlet {
@@ -49,8 +55,14 @@ final class OrderedNotices {
     if (waiting.isEmpty() && outlet.sendInOrder(bytes, () -> encoded)) {
       return true;
     }
-    return !isStalled && !own.isFull()
-        && waiting.add(new Waiting(notice, bytes, nowNanos, published.counted(bytes, own.counted(bytes, () -> {}))));
+    if (isStalled || own.isFull()) {
+      return false;
+    }
+    movedNanos = waiting.isEmpty() ? nowNanos : movedNanos;
+    if (counted.size() == waiting.size()) {
+      counted.add(published.counted(bytes, () -> {}));
+    }
+    return waiting.add(new Waiting(notice, bytes, nowNanos, own.counted(bytes, () -> {})));
   }
 
   boolean isEmpty() { return waiting.isEmpty(); }
@@ -64,13 +76,20 @@ final class OrderedNotices {
     int before = waiting.size();
     while (!waiting.isEmpty() && outlet.sendInOrder(waiting.peek().bytes, () -> written.apply(waiting.peek().notice))) {
       waiting.remove().release.run();
+      Optional.ofNullable(counted.poll()).ifPresent(Runnable::run);
+      hasMoved = true;
     }
     return waiting.size() < before;
   }
 
   void dropIfStalled(long nowNanos, long roundTripMillis) {
-    long limitNanos = STALLED_NANOS + ROUND_TRIPS * roundTripMillis * 1_000_000;
-    if (!waiting.isEmpty() && nowNanos - waiting.peek().sinceNanos > limitNanos) {
+    long farNanos = ROUND_TRIPS * roundTripMillis * 1_000_000;
+    movedNanos = hasMoved ? nowNanos : movedNanos;
+    hasMoved = false;
+    if (nowNanos - movedNanos > FROZEN_NANOS + farNanos) {
+      endCounts();
+    }
+    if (!waiting.isEmpty() && nowNanos - waiting.peek().sinceNanos > STALLED_NANOS + farNanos) {
       clear();
       isStalled = true;
     }
@@ -79,5 +98,11 @@ final class OrderedNotices {
   void clear() {
     waiting.forEach(it -> it.release.run());
     waiting.clear();
+    endCounts();
+  }
+
+  private void endCounts() {
+    counted.forEach(Runnable::run);
+    counted.clear();
   }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -77,6 +78,23 @@ class StalledClientsTest {
       var stopped = stopped(node, 2);
       await(other, "clients", "connected_clients", 1);
       awaitNothingHeld(other);
+      stopped.forEach(RespClient::close);
+    }
+  }
+
+  @Test
+  void aSubscriberOutlastsTheUnreadTimeout() {
+    try (var node = start(Map.of("client.unread-timeout", "100 ms"));
+        var other = node.connect();
+        var subscriber = node.connect()) {
+      subscriber.ask("SUBSCRIBE news");
+      IntStream.range(0, 10_000).forEach(i -> other.send("PUBLISH news " + KIB));
+      assertThat(other.read(10_000)).containsOnly(":1");
+      other.ask("SET large " + LARGE);
+      var stopped = stopped(node, 1);
+      await(other, "clients", "connected_clients", 2);
+
+      assertThat(subscriber.read(10_000)).containsOnly("['message', 'news', '" + KIB + "']");
       stopped.forEach(RespClient::close);
     }
   }

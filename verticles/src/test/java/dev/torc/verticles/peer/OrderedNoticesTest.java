@@ -50,4 +50,17 @@ class OrderedNoticesTest {
     notices.onDrained();
     assertThat(notices.send(NOTICE, link, 4 * SECOND)).isTrue();
   }
+
+  @Test
+  void aFrozenPeerPausesPublishersForLessThanHalfASecondAndLosesNothingYet() {
+    for (int i = 0; i < 15; i++) {
+      assertThat(notices.send(NOTICE, link, 0)).isTrue();
+    }
+    assertThat(memory.published().isBehind()).isTrue();
+
+    notices.dropIfStalled(4 * SECOND / 10, 0);
+    assertThat(notices.send(NOTICE, link, SECOND)).isTrue();
+    assertThat(memory.published().isBehind()).isFalse();
+    assertThat(notices.isEmpty()).isFalse();
+  }
 }

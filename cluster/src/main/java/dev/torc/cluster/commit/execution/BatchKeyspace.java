@@ -14,6 +14,7 @@ import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Root;
@@ -93,6 +94,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private final List<KeyState.Undo> undos = new ArrayList<>();
   private final List<Savepoint> savepoints = new ArrayList<>();
   private List<KeyState> touched = List.of();
+  /** The keys that the present program has written, also if that was taken back. */
+  private final List<KeyState> changed = new ArrayList<>();
   private IntConsumer sharesWith;
   private int user = -1;
   private int epoch;
@@ -229,6 +232,16 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return reads.whole(copy, id, omitted.content().payload().size())
         .map(whole -> Outlines.valueIn(whole, omitted.dot()).orElseThrow(() -> reads.onTorn(copy.key)))
         .orElse(Bytes.EMPTY);
+  }
+
+  @Override
+  public void onChanged(KeyState state) {
+    changed.add(state);
+  }
+
+  @Override
+  public List<KeyLink> link() {
+    return List.copyOf(changed).stream().flatMap(state -> state.link().stream()).toList();
   }
 
   @Override
@@ -632,6 +645,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   @Override
   public void onProgram() {
+    changed.clear();
     program++;
     before = new Counts(work, touched.size() + furtherKeys, elements, bytes, keyBytes);
   }

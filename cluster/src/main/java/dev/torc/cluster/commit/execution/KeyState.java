@@ -18,6 +18,7 @@ import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.keyspace.SortPosition;
@@ -161,6 +162,9 @@ final class KeyState {
     int epoch();
 
     void add(Undo undo);
+
+    /** Follows the first write after a savepoint. */
+    void onChanged(KeyState state);
 
     void onWritten(long bytes, int elements);
 
@@ -444,12 +448,25 @@ final class KeyState {
         .map(it -> new Element(it.id(), new StoredRecord(version, List.of(new Sibling(dot, it.content()))))).toList();
   }
 
+  /** The mark is just below the last write, which so stays the greatest dot. Empty if that write has its mark. */
+  Optional<KeyLink> link() {
+    long previousHlc = head.record.version().hlcOf(Dot.ANNOUNCED);
+    var mark = new Dot(Dot.ANNOUNCED, head.hlc - 1);
+    if (mark.hlc() <= previousHlc) {
+      return Optional.empty();
+    }
+    change(new Head(head.record.seen(mark), head.deleted, head.summary, head.hlc, head.isBehind, head.first, head.layer,
+        head.bytes));
+    return Optional.of(new KeyLink(Key.hash(copy.key.bytes()) + copy.key.database(), previousHlc, mark.hlc()));
+  }
+
   private void change(Head next) {
     if (headEpoch != log.epoch()) {
       var before = head;
       headEpoch = log.epoch();
       savedBytes = head.bytes;
       log.add(() -> head = before);
+      log.onChanged(this);
     }
     log.onWritten(next.bytes - head.bytes, 0);
     head = next;
@@ -611,7 +628,8 @@ final class KeyState {
   /** Whether the elements of the copy count, and a plain write is among them. */
   boolean hasPlainWrite() {
     return !isCleared()
-        && !Purge.hasDeleted(Purge.of(collection().collection(), firstHlc).deleted(), copy.root.written());
+        && !Purge.hasDeleted(Purge.of(collection().collection(), firstHlc).deleted(),
+            copy.root.written().without(Dot.ANNOUNCED));
   }
 
   /** The earlier removals that make a purge worth its cost. After a failed one, only a large trim tries again. */

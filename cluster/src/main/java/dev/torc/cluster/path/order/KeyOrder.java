@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.Expiry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ import java.util.Map;
  * </ul>
  *
  * <p>
- * A command on any key waits for all earlier commands, and all later commands wait for it.
+ * A command on any key waits for all earlier commands, and all later commands wait for it. So does a run of PUBLISH
+ * commands, whose messages keep their order.
  *
  * <p>
  * So does a run of ordered commands. They start together and in their order, which the line of the connection keeps.
@@ -68,6 +70,7 @@ public final class KeyOrder {
     private final Mode mode;
     private final Access access;
     private final Waiting waiting;
+    private final boolean isPublish;
     private boolean isOrdered;
     private int blockedOn;
 
@@ -76,6 +79,7 @@ public final class KeyOrder {
       this.keys = named.size() > 1 ? List.copyOf(new LinkedHashSet<>(named)) : named;
       this.mode = mode(command, waits);
       this.access = command.access();
+      this.isPublish = command instanceof PubSubCommand.Publish && !isOrdered;
       this.isOrdered = isOrdered;
       this.waiting = waiting;
     }
@@ -107,6 +111,7 @@ public final class KeyOrder {
   private boolean starting;
   private int running;
   private boolean barrierRuns;
+  private boolean publishRun;
   private boolean orderedRun;
   private boolean slotRun;
 
@@ -138,7 +143,7 @@ public final class KeyOrder {
 
   private boolean mayEnter(Claim claim) {
     if (running == 0 || barrierRuns) {
-      return running == 0;
+      return running == 0 || (publishRun && claim.isPublish);
     }
     return claim.access == Access.NONE || (!claim.isBarrier() && claim.isOrdered == orderedRun
         && (!orderedRun || claim.waiting.isWithinSlot() == slotRun));
@@ -180,6 +185,7 @@ public final class KeyOrder {
   private void enter(Claim claim) {
     if (running++ == 0) {
       barrierRuns = claim.isBarrier();
+      publishRun = claim.isPublish;
       orderedRun = claim.isOrdered;
       slotRun = claim.waiting.isWithinSlot();
     }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.path.order;
 
+import dev.torc.cluster.broadcast.Reception;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
@@ -58,6 +59,8 @@ public final class Line extends CommandScope {
   private static final int COMMANDS_OF_A_REQUEST = 8;
   /** A reply waits no longer for blocked clients, because one that reads no replies does not try. */
   private static final long MOST_SERVING_NANOS = 1_000_000_000;
+  private static final Outcome NOT_ANNOUNCED = new Outcome.Uncertain(
+      "the command is applied, but a subscriber may lack its messages or events");
 
   /** @param onEmpty drops the line */
   record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, Admission admission,
@@ -108,6 +111,12 @@ public final class Line extends CommandScope {
     /** Of a request that has this command. */
     private int maxCommands = MAX_KEYS;
     private boolean hasLeft;
+    private boolean keepsResult;
+    /** The PUBLISH commands of a transaction, and their places in the reception of its request. */
+    private List<ProgramResult.Message> published = List.of();
+    private List<Integer> publishedAt = List.of();
+    /** Null unless its last program had messages or wanted events. */
+    private Reception reception;
 
     private Place(ConnectionTerms by, Consumer<RespValue> reply) {
       super(sender.loop.scopes());
@@ -118,7 +127,7 @@ public final class Line extends CommandScope {
     /**
      * Has the program run. One of the two steps follows, and must end with {@link #leave} or another program.
      *
-     * @param result follows after the events of the program were sent
+     * @param result follows after all nodes with subscribers have got the messages and events of the program
      * @param error gets a refusal of this program alone, or an uncertain outcome
      */
     public void send(ProgramWork next, Consumer<ProgramResult> result, Consumer<Outcome> error) {
@@ -137,6 +146,24 @@ public final class Line extends CommandScope {
       readBytes = knownBytes;
       mayReturnValues = returnsValues;
       return this;
+    }
+
+    /** If its events come too late, their subscribers are disconnected. Otherwise the command would get an error. */
+    Place keepingResult() {
+      keepsResult = true;
+      return this;
+    }
+
+    /** These messages leave with those of the program, if that is a transaction and has run. */
+    public Place publishing(List<ProgramResult.Message> messages) {
+      published = messages;
+      return this;
+    }
+
+    /** The reply to one of these, after the result. */
+    public RespValue receivers(int number) {
+      return OutcomeReplies.receivers(published.get(number).publish(), reception, publishedAt.get(number),
+          connection.isClusterClient());
     }
 
     /** Runs the step when each earlier command has its program, or has left. */
@@ -485,15 +512,48 @@ public final class Line extends CommandScope {
       throw new IllegalStateException("the executor lacks a script whose text it has got");
     }
     sendsTexts = results.isEmpty();
-    for (var result : results) {
+    boolean hasNews = false;
+    for (int i = 0; i < results.size(); i++) {
+      var result = results.get(i);
       StreamReaders.deliveries(readers, result.entries()).forEach(sender.requests.events()::onEntries);
-      result.events().forEach(sender.requests.events()::send);
+      sent.get(i).reception = null;
+      hasNews |= result.hasNews() || !sent.get(i).published.isEmpty();
     }
+    if (hasNews) {
+      announce(sent, results);
+    } else {
+      onAnnounced(sent, results, true);
+    }
+  }
+
+  /** A request with an id may be repeated for its kept result, so an error would not last. */
+  private void announce(List<Place> sent, List<ProgramResult> results) {
+    var messages = new CommitMessages(sender.requests);
+    var announcing = new ArrayList<Place>();
+    for (int i = 0; i < results.size(); i++) {
+      int before = messages.size();
+      var place = sent.get(i);
+      place.publishedAt = messages.add(results.get(i), place.published);
+      if (messages.size() > before) {
+        announcing.add(place);
+      }
+    }
+    boolean isFinal = sent.stream().anyMatch(place -> place.keepsResult || place.by.requestId().isPresent());
+    Consumer<Reception> next = reception -> {
+      announcing.forEach(place -> place.reception = reception);
+      onAnnounced(sent, results, isFinal || reception.isCertain());
+    };
+    messages.announce(isFinal, reception -> sender.loop.later(() -> runNow(() -> next.accept(reception))))
+        .ifPresent(next);
+  }
+
+  private void onAnnounced(List<Place> sent, List<ProgramResult> results, boolean isCertain) {
     if (readsAgainLater(sent, results)) {
       sent.forEach(place -> place.isSent = false);
+      schedule();
       return;
     }
-    Action pass = () -> runNow(() -> pass(sent, results));
+    Action pass = () -> runNow(() -> pass(sent, results, isCertain));
     // For a woken BLMOVE, the writer that has woken it waits instead.
     if (sender.blocked.isAwaited() && !(sent.getFirst().work.program() instanceof Program.Retry)) {
       afterBlockedClients(results, pass);
@@ -540,11 +600,14 @@ public final class Line extends CommandScope {
     return List.copyOf(keys);
   }
 
-  private void pass(List<Place> sent, List<ProgramResult> results) {
+  private void pass(List<Place> sent, List<ProgramResult> results, boolean isCertain) {
     for (int i = 0; i < results.size(); i++) {
       var place = sent.get(i);
       var result = results.get(i);
-      place.resume(() -> place.onResult.accept(result));
+      sender.requests.events().onLookups(result.lookups());
+      place.resume(isCertain || place.reception == null || place.work.onlyReads() && place.published.isEmpty()
+          ? () -> place.onResult.accept(result)
+          : () -> place.fail(NOT_ANNOUNCED));
     }
     // The next requests may end as early. Without a result, the executor has only lacked a text.
     int maxCommands = results.isEmpty() ? MAX_KEYS : Math.max(MIN_RESENT_COMMANDS, 2 * results.size());

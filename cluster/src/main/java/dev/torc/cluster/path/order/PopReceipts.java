@@ -146,7 +146,6 @@ public final class PopReceipts {
           var words = List.of(Bytes.of(event.name().replace("pop", "push")), event.key().name(),
               element(popped.reply(), event.key().name()));
           runOnce(new Receipt(pop.id + 1, pop.deadlineMillis + VALID_MILLIS, pop.database, words), giveUp, pushed -> {
-            pushed.events().forEach(requests.events()::send);
             then.accept(!(ProgramReplies.of(pushed) instanceof RespValue.Error));
           });
         }, () -> then.accept(true)));
@@ -173,7 +172,9 @@ public final class PopReceipts {
             .withRequestId(new RequestId(command.id, command.deadlineMillis, true)),
         outcome -> {
           if (outcome instanceof Outcome.Executed executed) {
-            ProgramResult.decode(executed.reply()).forEach(then);
+            var results = ProgramResult.decode(executed.reply());
+            new CommitMessages(requests).send(results);
+            results.forEach(then);
           } else if (loop.wallMillis() < command.deadlineMillis && !outcome.equals(Outcome.Uncertain.REPLY_LOST)) {
             loop.after(LOOK_NANOS, () -> runOnce(command, giveUp, then));
           } else {

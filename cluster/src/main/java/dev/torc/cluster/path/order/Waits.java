@@ -236,7 +236,7 @@ public final class Waits {
       var receipt = receipts.issue(call, work.program() instanceof Program.Retry it ? it.words() : call.words());
       lines.enter(call.caller(), call.by(), answer -> finish(answer), inLine -> {
         receipt.ifPresent(it -> inLine.identify(new RequestId(it.id(), it.deadlineMillis(), false)));
-        inLine.send(work, result -> inLine.leave(() -> {
+        inLine.keepingResult().send(work, result -> inLine.leave(() -> {
           receipt.ifPresent(call.caller().isClosed() ? receipts::redeem : receipts::withdraw);
           onResult(result);
         }), error -> inLine.leave(() -> onError(error, receipt)));

@@ -1,11 +1,16 @@
 package dev.torc.cluster.path.port;
 
+import dev.torc.cluster.broadcast.Announcement;
+import dev.torc.cluster.broadcast.Reception;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Lookups;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Receives what commands do to keys. */
 public interface KeyEvents {
@@ -15,7 +20,22 @@ public interface KeyEvents {
   /** Whether any event is wanted. */
   boolean isOn();
 
+  /** Of a write that is not ordered. Its reply does not wait for the event. */
   void send(KeyEvent event);
+
+  /** A committed program has caused the event. If subscribers want it, it is a part of an announcement too. */
+  void onCommitted(KeyspaceEvent event);
+
+  /**
+   * @param later gets the reception on any thread, unless that is known at once
+   * @return the reception if it is known at once
+   */
+  default Optional<Reception> announce(Announcement announcement, Consumer<Reception> later) {
+    return Optional.of(new Reception(announcement.messages().size()));
+  }
+
+  /** For {@code keyspace_hits} and {@code keyspace_misses}. */
+  default void onLookups(Lookups lookups) {}
 
   /** Whether a client of any node caches keys. */
   boolean isTracked();
@@ -42,10 +62,4 @@ public interface KeyEvents {
 
   /** Sends it to all other nodes. */
   void onOvertaken(Precedence precedence);
-
-  /** An event of the interpreter. */
-  default void send(KeyspaceEvent event) {
-    send(new KeyEvent(new KeyEvent.Kind(event.letter(), event.name()),
-        Key.of(event.key().database(), event.key().name())));
-  }
 }

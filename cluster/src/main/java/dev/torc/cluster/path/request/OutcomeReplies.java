@@ -1,6 +1,8 @@
 package dev.torc.cluster.path.request;
 
+import dev.torc.cluster.broadcast.Reception;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Optional;
@@ -53,6 +55,17 @@ public final class OutcomeReplies {
     return error instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.READ_LEVEL
         ? new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, refused.detail())
         : error;
+  }
+
+  /**
+   * The reply to PUBLISH and SPUBLISH. In Redis Cluster, PUBLISH counts one node, and all listeners of a shard channel
+   * are at one node.
+   */
+  public static RespValue receivers(PubSubCommand.Publish publish, Reception reception, int message,
+      boolean isClusterClient) {
+    return RespValue.integer(isClusterClient && publish.kind() == PubSubCommand.Kind.CHANNEL
+        ? reception.ownReceivers(message)
+        : reception.receivers(message));
   }
 
   public static boolean isError(Outcome outcome) {

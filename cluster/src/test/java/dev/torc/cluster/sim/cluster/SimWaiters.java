@@ -48,6 +48,11 @@ public final class SimWaiters implements BlockedClients.Shared, KeyEvents {
   }
 
   @Override
+  public void onCommitted(KeyspaceEvent event) {
+    send(KeyEvent.of(event));
+  }
+
+  @Override
   public void send(KeyEvent event) {
     if (KeyspaceEvent.addsElements(event.kind().word())) {
       blocked.onElement(event.key());

@@ -14,14 +14,9 @@ import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.ClientSession;
 import dev.torc.verticles.client.connection.KeyspaceScope;
-import dev.torc.verticles.time.SystemClock;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Commands that need only the state of the connection. */
@@ -33,13 +28,11 @@ public final class ConnectionCommands {
   private static final RespValue NAME_TOO_LONG = ErrorCode.ERR
       .error("the name of a client or of its library may have " + MOST_NAME_BYTES + " bytes");
 
-  private final ClientRegistry clients;
   private final Supplier<UserTable> users;
   private final boolean announcesReplicas;
 
-  public ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users, boolean announcesReplicas) {
+  public ConnectionCommands(Supplier<UserTable> users, boolean announcesReplicas) {
     this.announcesReplicas = announcesReplicas;
-    this.clients = clients;
     this.users = users;
   }
 
@@ -76,21 +69,14 @@ public final class ConnectionCommands {
       case ConnectionCommand.ClientSetInfo info when isTooLong(info.value()) -> NAME_TOO_LONG;
       case ConnectionCommand.ClientSetInfo info -> setInfo(info, session);
       case ConnectionCommand.ClientInfo info -> new RespValue.Verbatim(connection.line() + "\n");
-      case ConnectionCommand.ClientList list -> list(list);
-      case ConnectionCommand.ClientKill kill -> kill(kill, connection);
-      case ConnectionCommand.ClientPause pause ->
-        ok(() -> clients.pause(SystemClock.steadyWallMillis(), pause.millis(), pause.all()));
-      case ConnectionCommand.ClientUnblock unblock -> clients.blocked().ask(all -> all.end(unblock.id(),
-          unblock.withError() ? Optional.of(RespValue.error(Errors.UNBLOCKED)) : Optional.empty()))
-              ? RespValue.ONE
-              : RespValue.ZERO;
-      case ConnectionCommand.ClientUnpause unpause -> ok(clients::unpause);
+      case ConnectionCommand.ClientList _,ConnectionCommand.ClientKill _,ConnectionCommand.ClientPause _,
+          ConnectionCommand.ClientUnblock _,ConnectionCommand.ClientUnpause _,ConnectionCommand.ClientTracking _ ->
+        throw new IllegalArgumentException("it waits for the other nodes");
       case ConnectionCommand.ClientNoEvict noEvict -> ok(() -> session.noEvict(noEvict.on()));
       case ConnectionCommand.ClientNoTouch noTouch -> ok(() -> session.noTouch(noTouch.on()));
       case ConnectionCommand.ClientReply mode -> RespValue.OK;
       case ConnectionCommand.OnlySnapshot only -> ok(session::wantOnlySnapshot);
       case ConnectionCommand.Sync sync -> throw new IllegalArgumentException("it has a thread of its own");
-      case ConnectionCommand.ClientTracking on -> throw new IllegalArgumentException("it waits for the other nodes");
       case ConnectionCommand.ClientTrackingOff off -> ok(connection.tracker()::end);
       case ConnectionCommand.ClientCaching caching -> connection.tracker().caching(caching.answer());
       case ConnectionCommand.ClientGetRedir redirect -> RespValue.integer(connection.tracker().redirect());
@@ -185,43 +171,5 @@ public final class ConnectionCommands {
       session.libraryVersion(info.value());
     }
     return RespValue.OK;
-  }
-
-  private RespValue list(ConnectionCommand.ClientList list) {
-    var lines = new StringBuilder();
-    var ids = Set.copyOf(list.ids());
-    clients.all().stream()
-        .filter(client -> list.type().map(type -> type.equals(client.session().type())).orElse(true)
-            && (ids.isEmpty() || ids.contains(client.session().id)))
-        .forEach(client -> lines.append(client.line()).append('\n'));
-    return new RespValue.Verbatim(lines.toString());
-  }
-
-  private RespValue kill(ConnectionCommand.ClientKill kill, ClientConnection asking) {
-    var unknown = kill.user().filter(user -> users.get().find(user).isEmpty());
-    if (unknown.isPresent()) {
-      return RespValue.error(Errors.unknownUser(unknown.get()));
-    }
-    long now = SystemClock.steadyWallMillis();
-    Predicate<ClientConnection> spared = client -> kill.skipMe() && client == asking;
-    List<ClientConnection> killed = clients.all().stream().filter(spared.negate())
-        .filter(client -> isMeant(kill, client.session(), now)).toList();
-    killed.stream().filter(client -> client != asking).forEach(ClientConnection::kill);
-    if (killed.contains(asking)) {
-      asking.end();
-    }
-    if (kill.oldForm()) {
-      return killed.isEmpty() ? RespValue.error(Errors.NO_SUCH_CLIENT) : RespValue.OK;
-    }
-    return RespValue.integer(killed.size());
-  }
-
-  private static boolean isMeant(ConnectionCommand.ClientKill kill, ClientSession session, long now) {
-    return (kill.id().isEmpty() || kill.id().getAsLong() == session.id)
-        && kill.type().map(type -> type.equals(session.type())).orElse(true)
-        && kill.address().map(address -> address.equals(session.address)).orElse(true)
-        && kill.localAddress().map(address -> address.equals(session.localAddress)).orElse(true)
-        && kill.user().map(user -> user.equals(session.identity().user().name())).orElse(true)
-        && (kill.maxAgeSeconds().isEmpty() || now - session.openedAtMillis >= kill.maxAgeSeconds().getAsLong() * 1000);
   }
 }

@@ -1,7 +1,5 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.ChangeFeed;
@@ -71,24 +69,29 @@ public final class Invalidations {
   /** Whether a client of any node caches keys. */
   public boolean isOn() { return isOn; }
 
-  /** CLIENT TRACKING ON. The reply follows when the other nodes report their writes. */
-  public void track(ConnectionCommand.ClientTracking command, ClientConnection connection, Context context,
-      Consumer<RespValue> reply) {
-    var refusal = connection.tracker().refusal(command);
+  /**
+   * CLIENT TRACKING ON. The reply follows when the other nodes report their writes.
+   *
+   * @param isElsewhere whether another node has the connection of its redirect
+   */
+  public void track(ConnectionCommand.ClientTracking command, boolean isElsewhere, ClientConnection connection,
+      Context context, Consumer<RespValue> reply) {
+    var refusal = connection.tracker().refusal(command, isElsewhere);
     if (refusal.isPresent()) {
       reply.accept(RespValue.error(refusal.get()));
     } else if (!shared.current().isFormed()) {
       reply.accept(ErrorCode.LOADING.error("the cluster is forming"));
     } else {
       var back = Scopes.backOn(context);
-      open(() -> back.execute(() -> reply.accept(begin(command, connection))));
+      open(() -> back.execute(() -> reply.accept(begin(command, isElsewhere, connection))));
     }
   }
 
   /** If the event loop was stalled, the subscriptions have ended meanwhile. */
-  private synchronized RespValue begin(ConnectionCommand.ClientTracking command, ClientConnection connection) {
+  private synchronized RespValue begin(ConnectionCommand.ClientTracking command, boolean isElsewhere,
+      ClientConnection connection) {
     open(() -> {});
-    return connection.isClosed() ? OutcomeReplies.CLIENT_HAS_LEFT : connection.tracker().begin(command);
+    return connection.isClosed() ? OutcomeReplies.CLIENT_HAS_LEFT : connection.tracker().begin(command, isElsewhere);
   }
 
   private synchronized void open(Runnable then) {
@@ -117,8 +120,7 @@ public final class Invalidations {
 
   private List<NodeId> peers() {
     var view = shared.current();
-    return view.members().stream().filter(member -> member.state() != MemberState.LEFT).map(Member::id)
-        .filter(node -> !node.equals(view.self().id()) && view.standing(node) != ClusterView.Standing.DOWN).toList();
+    return view.others().stream().filter(node -> view.standing(node) != ClusterView.Standing.DOWN).toList();
   }
 
   /** Another node begins or renews its subscription. */

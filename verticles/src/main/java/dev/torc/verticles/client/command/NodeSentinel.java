@@ -93,9 +93,9 @@ public final class NodeSentinel implements Masters.Effects {
       var replies = new SentinelReplies(view, new LocalEnd(view.self().host(), isSecure));
       var old = name.text() + " " + String.join(" ", replies.address(from));
       var channels = clients.sentinelChannels(isSecure);
-      channels.deliver(event("+sdown", "master " + old));
-      channels.deliver(event("+switch-master", old + " " + String.join(" ", replies.address(to))),
-          client -> hasEnded(from) && failsOnSwitch(client));
+      channels.address(List.of(event("+sdown", "master " + old)), client -> false).deliver();
+      channels.address(List.of(event("+switch-master", old + " " + String.join(" ", replies.address(to)))),
+          client -> hasEnded(from) && failsOnSwitch(client)).deliver();
     }
   }
 

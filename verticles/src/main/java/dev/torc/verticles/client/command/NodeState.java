@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.broadcast.Broadcast;
 import dev.torc.cluster.message.DatabaseSizes;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.request.KeyRequests;
@@ -10,7 +11,6 @@ import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.backup.BackupHost;
 import dev.torc.verticles.backup.NodeBackups;
 import dev.torc.verticles.client.connection.ClientRegistry;
-import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.gossip.ClusterView;
@@ -40,10 +40,12 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
       ClientRegistry clients, CommandMeters meters, String runId) {
     var backups = new NodeBackups(
         new BackupHost(config.backup(), shared::current, engine.backup(), engine::now, meters::processed,
-            (peer, order) -> clients.polls().askOne(peer, PeerMessage.Subject.BACKUP, order, shared,
-                Polls.PATIENCE_MILLIS)));
+            (peer, order) -> clients.polls().askOne(peer, PeerMessage.Subject.BACKUP, order, shared)));
     var notifications = new Notifications(shared, clients, new Arrivals(shared, clients.blocked()),
-        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()), engine::now);
+        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()),
+        new BroadcastShell(shared, clients,
+            new Broadcast.Limits(config.request().timeoutMillis(), 2 * memory.commands().limitBytes())),
+        meters, engine::now);
     return new NodeState(config, shared, engine, memory, clients,
         new NodeSentinel(shared, clients, config.sentinel().names()), backups,
         new RuntimeSettings(config, clients, meters.slowLog(), shared::current), notifications, meters,

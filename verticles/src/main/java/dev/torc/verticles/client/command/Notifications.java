@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.broadcast.Announcement;
+import dev.torc.cluster.broadcast.Reception;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.port.EntryDelivery;
@@ -13,18 +13,15 @@ import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.time.Moment;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.run.KeyspaceEvent;
-import dev.torc.protocol.BigEndian;
-import dev.torc.protocol.Bytes;
-import dev.torc.protocol.binary.ByteWriter;
-import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.commands.run.Lookups;
 import dev.torc.protocol.command.option.EventClasses;
-import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.Monitors;
+import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.gossip.SharedView;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -32,24 +29,27 @@ import java.util.function.Supplier;
  * {@link Arrivals}. Any thread may use it.
  */
 public final class Notifications implements KeyEvents {
-  private static final int MOST_EXPIRED = 50_000;
-
   private final SharedView shared;
-  private final Channels channels;
+  private final BroadcastShell broadcast;
+  private final CommandMeters meters;
   private final Monitors monitors;
   private final Supplier<Moment> clock;
   private final Arrivals arrivals;
   private final Invalidations invalidations;
-  private final LinkedBlockingQueue<Expired> expiredAtOthers = new LinkedBlockingQueue<>(MOST_EXPIRED);
 
   public Notifications(SharedView shared, ClientRegistry clients, Arrivals arrivals, Invalidations invalidations,
-      Supplier<Moment> clock) {
+      BroadcastShell broadcast, CommandMeters meters, Supplier<Moment> clock) {
     this.clock = clock;
     this.invalidations = invalidations;
     this.arrivals = arrivals;
     this.shared = shared;
-    this.channels = clients.channels();
+    this.broadcast = broadcast;
+    this.meters = meters;
     this.monitors = clients.monitors();
+  }
+
+  public BroadcastShell broadcast() {
+    return broadcast;
   }
 
   /** The clients that wait for elements. */
@@ -109,11 +109,7 @@ public final class Notifications implements KeyEvents {
   /** This replica reports that a string has expired. The others need the event too, or they report it again. */
   public void onExpired(KeyEvent event) {
     invalidations.onChanged(ChangedKeys.of(event.key()), KeyEvents.NO_CLIENT);
-    if (classes().sends(event.kind().letter())) {
-      send(event);
-    } else {
-      shared.postToAll(new Notice(PeerMessage.Subject.KEY, Bytes.EMPTY, event.encoded()));
-    }
+    broadcast.send(event.asMessage(wallMillis()));
   }
 
   private EventClasses classes() {
@@ -126,61 +122,42 @@ public final class Notifications implements KeyEvents {
       arrivals.onAdded(event.key());
     }
     if (classes().sends(event.kind().letter())) {
-      var time = event.kind().equals(KeyEvent.Kind.EXPIRED) ? BigEndian.of(wallMillis()) : Bytes.EMPTY;
-      shared.postToAll(new Notice(PeerMessage.Subject.KEY, time, event.encoded()));
-      deliver(event);
+      broadcast.send(event.asMessage(wallMillis()));
     }
   }
 
-  /** A command has removed an expired key, so the own store need not report it. */
+  /** If a command has removed an expired key, the own store need not report it. */
   @Override
-  public void send(KeyspaceEvent event) {
+  public void onCommitted(KeyspaceEvent event) {
     if (event.name().equals(KeyEvent.Kind.EXPIRED.word()) && classes().sends(event.letter())) {
-      expiredAtOthers.offer(new Expired(Key.of(event.key().database(), event.key().name()), wallMillis()));
+      broadcast.subscribers().expired().offer(new Expired(KeyEvent.of(event).key(), wallMillis()));
     }
-    if (isOn()) {
-      KeyEvents.super.send(event);
+    if (event.addsElements() && arrivals.areAwaited()) {
+      arrivals.onAdded(KeyEvent.of(event).key());
     }
+  }
+
+  @Override
+  public Optional<Reception> announce(Announcement announcement, Consumer<Reception> later) {
+    var settled = broadcast.announce(announcement);
+    if (settled.isDone()) {
+      return Optional.of(settled.join());
+    }
+    var unused = settled.thenAccept(later);
+    return Optional.empty();
+  }
+
+  @Override
+  public void onLookups(Lookups lookups) {
+    meters.add(lookups);
   }
 
   private long wallMillis() {
     return clock.get().wallMillis();
   }
 
-  /**
-   * Another node has sent an event.
-   *
-   * @param time its wall time if a key has expired. A node of format 2 sends none
-   */
-  public void onSent(KeyEvent event, Bytes time) {
-    if (event.kind().equals(KeyEvent.Kind.EXPIRED)) {
-      expiredAtOthers
-          .offer(new Expired(event.key(), time.size() == Long.BYTES ? BigEndian.read(time) : Long.MAX_VALUE));
-    }
-    if (classes().sends(event.kind().letter())) {
-      deliver(event);
-    }
-  }
-
-  /** The next key for which another node has sent that it has expired, with the time of that event. */
+  /** The next key whose expiry has its event already, with the time of that event. */
   public Optional<Expired> nextExpired() {
-    return Optional.ofNullable(expiredAtOthers.poll());
-  }
-
-  private void deliver(KeyEvent event) {
-    var name = Bytes.of(event.kind().word());
-    if (classes().namesKeys()) {
-      publish("__keyspace@" + event.key().database() + "__:", event.key().bytes(), name);
-    }
-    if (classes().namesEvents()) {
-      publish("__keyevent@" + event.key().database() + "__:", name, event.key().bytes());
-    }
-  }
-
-  private void publish(String prefix, Bytes name, Bytes message) {
-    var channel = new ByteWriter(prefix.length() + name.size()).raw(Bytes.of(prefix).array(), 0, prefix.length())
-        .raw(name.array(), 0, name.size());
-    channels.deliver(
-        new PubSubCommand.Publish(PubSubCommand.Kind.CHANNEL, Bytes.of(channel.toArray()), message));
+    return Optional.ofNullable(broadcast.subscribers().expired().poll());
   }
 }

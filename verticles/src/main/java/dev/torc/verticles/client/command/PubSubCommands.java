@@ -1,89 +1,121 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.broadcast.Announcement;
+import dev.torc.cluster.broadcast.Message;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.requirement.Requirements;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.PubSubCommand;
-import dev.torc.protocol.command.PubSubCommand.Kind;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.Census;
 import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ClientRegistry;
-import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.Scopes;
-import io.vertx.core.Vertx;
-import java.util.Optional;
+import io.vertx.core.Context;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
- * Messages between clients. The node of the publisher sends each message to all other nodes that are up. A node that
- * cannot be reached misses it.
+ * Messages between clients. PUBLISH is answered when all nodes with subscribers have the message.
  *
  * <p>
  * PUBSUB counts the listeners of all nodes, because a client with one address expects all of them there. On the port
- * for cluster clients it counts those of this node, because a cluster client asks each node and adds up. SPUBLISH
- * counts those of all nodes on both ports, because in Redis all listeners of a shard channel are at one node.
+ * for cluster clients it counts those of this node, because a cluster client asks each node and adds up.
  */
 public final class PubSubCommands {
+  private static final RespValue NO_MAJORITY = ErrorCode.NOREPLICAS
+      .error("this node reaches no majority of the members, whose subscribers would miss the message");
+  private static final RespValue UNCERTAIN = ErrorCode.UNCERTAIN
+      .error("no majority of the members has confirmed the message; some subscribers may lack it");
 
-  private final Vertx vertx;
-  private final Channels channels;
+  private final Context context;
   private final Census census;
-  private final SharedView shared;
+  private final BroadcastShell broadcast;
+  private final Requirements requirements;
   private final LoopBacklog published;
 
-  public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared, LoopBacklog published) {
-    this.published = published;
-    this.vertx = vertx;
-    this.channels = clients.channels();
-    this.census = clients.census();
-    this.shared = shared;
+  public PubSubCommands(NodeState node, Context context) {
+    this.context = context;
+    this.census = node.clients().census();
+    this.broadcast = node.notifications().broadcast();
+    this.requirements = node.requirements();
+    this.published = node.memory().published();
   }
 
-  public void run(PubSubCommand command, ClientConnection connection, Consumer<RespValue> reply) {
+  /** As {@link CommandHandler#mayListen}. */
+  public boolean mayListen(Command command, ClientConnection connection, Runnable later) {
+    int kinds = switch (command) {
+      case PubSubCommand.Subscribe subscribe -> Channels.kindsOf(subscribe);
+      case ConnectionCommand.Monitor _ when !connection.isClusterClient() -> Message.Kind.COMMAND.bit();
+      default -> 0;
+    };
+    return kinds == 0 || connection.isSentinel() || broadcast.listens(kinds, later);
+  }
+
+  public void run(PubSubCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case PubSubCommand.Subscribe subscribe ->
         reply.accept(connection.messages().listen(subscribe.kind(), subscribe.names()));
       case PubSubCommand.Unsubscribe unsubscribe ->
         reply.accept(connection.messages().ignore(unsubscribe.kind(), unsubscribe.names()));
-      case PubSubCommand.Publish publish when publish.kind() == Kind.SHARD -> {
+      case PubSubCommand.Publish publish when publish.kind() == PubSubCommand.Kind.SHARD
+          && !broadcast.hasEnvelopes() -> {
         // The count comes first, because a client may stop listening when it gets the message.
-        var receivers = census.reply(publish, Optional.of(shared));
-        publish(publish);
-        answer(receivers, count -> whenLoopsKeepUp(count, reply));
+        var receivers = census.reply(publish, broadcast::askListeners);
+        broadcast.send(Message.of(publish));
+        when(receivers, count -> whenLoopsKeepUp(count, reply));
       }
-      case PubSubCommand.Publish publish -> whenLoopsKeepUp(publish(publish), reply);
-      default ->
-        answer(census.reply(command, connection.isClusterClient() ? Optional.empty() : Optional.of(shared)), reply);
+      case PubSubCommand.Publish publish -> publish(List.of(publish), connection, by, List::getFirst, reply);
+      default -> when(
+          census.reply(command, connection.isClusterClient() ? Census.Others.NONE : broadcast::askListeners), reply);
     }
   }
 
-  /** The message of a script has no reply. So it opens no poll and no timer, which no budget would count. */
-  public void publishForScript(PubSubCommand.Publish publish) {
-    publish(publish);
-  }
-
-  /** Returns the number of receivers at this node, as a node of Redis Cluster does. */
-  private RespValue publish(PubSubCommand.Publish publish) {
-    shared.postToAll(new PeerMessage.Notice(
-        publish.kind() == Kind.SHARD ? PeerMessage.Subject.SHARD : PeerMessage.Subject.CHANNEL, publish.channel(),
-        publish.message()));
-    return RespValue.integer(channels.deliver(publish));
+  /**
+   * Sends the messages together. Only a connection or a cluster that names a level publishes without a majority.
+   *
+   * @param combined makes one reply of their counts
+   */
+  public void publish(List<PubSubCommand.Publish> messages, ClientConnection connection, ConnectionTerms by,
+      Function<List<RespValue>, RespValue> combined, Consumer<RespValue> reply) {
+    var requirement = requirements.of(Bytes.EMPTY, by.levels());
+    boolean needsMajority = requirement.isAuto() || Level.STRONG.equals(requirement.write().level());
+    if (needsMajority && !broadcast.reachesMajority()) {
+      reply.accept(NO_MAJORITY);
+      return;
+    }
+    var announcement = new Announcement(messages.stream().map(Message::of).toList(), List.of(), !needsMajority);
+    when(broadcast.announce(announcement), reception -> {
+      var counts = IntStream.range(0, messages.size())
+          .mapToObj(i -> OutcomeReplies.receivers(messages.get(i), reception, i, connection.isClusterClient()));
+      whenLoopsKeepUp(needsMajority && !reception.isCertain() ? UNCERTAIN : combined.apply(counts.toList()), reply);
+    });
   }
 
   /** A command holds its memory until its reply. So publishers slow down while other event loops are behind. */
   private void whenLoopsKeepUp(RespValue count, Consumer<RespValue> reply) {
     if (published.isBehind()) {
       var again = Scopes.<Long>nextStep(timer -> whenLoopsKeepUp(count, reply));
-      vertx.setTimer(1, again::accept);
+      context.owner().setTimer(1, again::accept);
     } else {
       reply.accept(count);
     }
   }
 
-  private void answer(CompletableFuture<RespValue> counted, Consumer<RespValue> reply) {
-    var back = Scopes.backOn(vertx.getOrCreateContext());
-    var unused = counted.whenComplete((count, fault) -> back.execute(() -> reply.accept(counted.join())));
+  private <T> void when(CompletableFuture<T> result, Consumer<T> next) {
+    if (result.isDone()) {
+      next.accept(result.join());
+    } else {
+      var unused = result.thenAcceptAsync(next, Scopes.backOn(context));
+    }
   }
 }

@@ -3,7 +3,6 @@ package dev.torc.verticles.client.command;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
@@ -21,13 +20,12 @@ import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -44,7 +42,6 @@ public final class SettingWaits {
   private final SharedView shared;
   private final Polls polls;
   private final Context context;
-  private final Predicate<NodeId> isLive;
   private final Consumer<Runnable> readCode;
   private final long timeoutMillis;
 
@@ -67,11 +64,10 @@ public final class SettingWaits {
   }
 
   /** @param readCode has this node read the stored scripts and functions again, and then runs its argument */
-  public SettingWaits(NodeState node, Context context, Predicate<NodeId> isLive, Consumer<Runnable> readCode) {
+  public SettingWaits(NodeState node, Context context, Consumer<Runnable> readCode) {
     this.shared = node.shared();
     this.polls = node.clients().polls();
     this.context = context;
-    this.isLive = isLive;
     this.readCode = readCode;
     this.timeoutMillis = node.config().request().timeoutMillis();
   }
@@ -120,19 +116,11 @@ public final class SettingWaits {
   }
 
   private void spread(Change change, Runnable then) {
-    var view = shared.current();
-    var answers = new HashMap<NodeId, CompletableFuture<?>>();
-    for (var member : view.members()) {
-      if (!member.id().equals(view.self().id()) && isLive.test(member.id())) {
-        answers.put(member.id(),
-            polls.askOne(member.id(), PeerMessage.Subject.SETTING, change.encoded(), shared, timeoutMillis));
-      }
-    }
-    var here = new CompletableFuture<Void>();
+    var others = polls.ask(new Polls.Question(PeerMessage.Subject.SETTING, change.encoded(),
+        shared.current().othersAlive(), timeoutMillis), shared);
+    var here = new CompletableFuture<Void>().completeOnTimeout(null, timeoutMillis, TimeUnit.MILLISECONDS);
     shared.enforce(List.of(), () -> here.complete(null));
-    var back = Scopes.backOn(context);
-    when(() -> here.isDone() && answers.entrySet().stream()
-        .allMatch(answer -> answer.getValue().isDone() || !isLive.test(answer.getKey())), () -> back.execute(then));
+    var unused = others.runAfterBothAsync(here, then, Scopes.backOn(context));
   }
 
   /** Another node has made a change. The topology arrives by itself. */

@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
@@ -9,7 +8,6 @@ import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.gossip.SharedView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,29 +15,33 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Counts the listeners of channels: those of this node, and those of all nodes by a {@link Polls poll}. */
+/** Counts the listeners of channels: those of this node, and those of other nodes by a {@link Polls poll}. */
 public final class Census {
 
   private static final Glob ANY = Glob.of("*");
   private static final Question PATTERNS = new Question(Kind.PATTERN, ANY, List.of());
 
   private final Channels channels;
-  private final Polls polls;
 
   /** @param names what to count; empty for all that match the pattern */
   private record Question(Kind kind, Glob pattern, List<Bytes> names) {}
 
-  Census(Channels channels, Polls polls) {
+  /** The nodes that may have listeners of a kind. */
+  public interface Others {
+    Others NONE = (kind, question) -> CompletableFuture.completedFuture(List.of());
+
+    /** The answers of those that are not late. */
+    CompletableFuture<List<Bytes>> ask(Kind kind, Bytes question);
+  }
+
+  Census(Channels channels) {
     this.channels = channels;
-    this.polls = polls;
   }
 
   /**
    * The reply to PUBSUB, or the number of receivers that a message would have. It is completed on any thread.
-   *
-   * @param cluster empty to count only at this node
    */
-  public CompletableFuture<RespValue> reply(PubSubCommand command, Optional<SharedView> cluster) {
+  public CompletableFuture<RespValue> reply(PubSubCommand command, Others cluster) {
     return switch (command) {
       case PubSubCommand.Names asked -> {
         var question = new Question(asked.kind(), asked.pattern().orElse(ANY), List.of());
@@ -61,7 +63,7 @@ public final class Census {
     };
   }
 
-  private CompletableFuture<Long> receivers(Kind kind, Bytes channel, Optional<SharedView> cluster) {
+  private CompletableFuture<Long> receivers(Kind kind, Bytes channel, Others cluster) {
     var named = count(new Question(kind, ANY, List.of(channel)), cluster).thenApply(found -> found.get(channel));
     return kind == Kind.SHARD ? named : named.thenCombine(count(PATTERNS, cluster), (listeners, patterns) -> {
       var matcher = new GlobMatcher().examining(channel);
@@ -70,12 +72,9 @@ public final class Census {
     });
   }
 
-  private CompletableFuture<Map<Bytes, Long>> count(Question question, Optional<SharedView> cluster) {
+  private CompletableFuture<Map<Bytes, Long>> count(Question question, Others cluster) {
     var here = here(question, new GlobMatcher());
-    return cluster.isEmpty()
-        ? CompletableFuture.completedFuture(here)
-        : polls.ask(PeerMessage.Subject.CENSUS, encoded(question), cluster.get())
-            .thenApply(answers -> sum(here, answers));
+    return cluster.ask(question.kind, encoded(question)).thenApply(answers -> sum(here, answers));
   }
 
   /** Whether the pattern can be matched with the channels of this node, within the limit of steps. */

@@ -281,7 +281,7 @@ public final class ClientConnection implements Caller {
     }
     checkHangUp();
     boolean isIdle = !commands.isHeld() && !listener.isActive() && !messages.isMonitor() && pipeline.isEmpty();
-    if (timeouts.hasExpired(nowMillis, isIdle, reader.isPaused())) {
+    if (timeouts.hasExpired(nowMillis, isIdle, reader.isPaused(), listener.isActive() ? output.unsentBytes() : -1)) {
       drop();
     } else {
       reader.onTick();
@@ -552,6 +552,12 @@ public final class ClientConnection implements Caller {
     } else {
       client.close();
     }
+  }
+
+  /** The client may have missed a message, so it gets no later one. */
+  void dropListener() {
+    endPushes();
+    drop();
   }
 
   /** No further reply is sent. */

@@ -8,6 +8,7 @@ import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.verticles.client.memory.CommandQueue;
 import dev.torc.verticles.client.memory.Quotas;
 import dev.torc.verticles.client.socket.AcceptGate;
+import java.security.SecureRandom;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -17,17 +18,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** The connections of all clients of the node, over all event loops. */
 public final class ClientRegistry {
   /** So many connections may be open for a moment beyond the limit, until they are refused. */
   public static final int REFUSED = 64;
+  /** Ids stay exact as numbers of JavaScript and Lua. */
+  private static final long MAX_FIRST_ID = 1L << 52;
   private static final List<String> PAUSED_AS_WRITES = List.of("eval", "evalsha", "fcall", "publish", "spublish");
 
   private final ConcurrentSkipListMap<Long, ClientConnection> connections = new ConcurrentSkipListMap<>();
   /** Those whose clients have to log in. */
   private final ConcurrentSkipListMap<Long, ClientConnection> strangers = new ConcurrentSkipListMap<>();
-  private final AtomicLong lastId = new AtomicLong();
+  /** Each process counts from a random number, so that no two connections of a cluster have the same id. */
+  private final AtomicLong lastId = new AtomicLong(new SecureRandom().nextLong(MAX_FIRST_ID));
   private final AtomicInteger open = new AtomicInteger();
   private final LongAdder accepted = new LongAdder();
   private final LongAdder rejected = new LongAdder();
@@ -42,7 +47,8 @@ public final class ClientRegistry {
   private final BlockedClientsLock blocked = new BlockedClientsLock();
   private final Trackers trackers = new Trackers();
   private final Polls polls = new Polls();
-  private final Census census = new Census(channels, polls);
+  private final Census census = new Census(channels);
+  private final Redirects redirects = new Redirects(this);
   private final Monitors monitors = new Monitors(channels);
   private final Quotas.Shared quotas = new Quotas.Shared();
   private volatile int limit;
@@ -100,6 +106,16 @@ public final class ClientRegistry {
   /** Those that cache keys. */
   public Trackers trackers() {
     return trackers;
+  }
+
+  public Redirects redirects() {
+    return redirects;
+  }
+
+  /** Closes all connections that get messages of other nodes, and returns their number. */
+  public long disconnectSubscribers() {
+    return Stream.of(channels.clients(), monitors.ofCluster().stream(), redirects.named().stream())
+        .flatMap(clients -> clients).distinct().toList().stream().mapToLong(it -> channels.expel(it) ? 1 : 0).sum();
   }
 
   public Census census() {
@@ -167,7 +183,7 @@ public final class ClientRegistry {
     }
   }
 
-  Optional<ClientConnection> find(long id) {
+  public Optional<ClientConnection> find(long id) {
     return Optional.ofNullable(connections.get(id));
   }
 

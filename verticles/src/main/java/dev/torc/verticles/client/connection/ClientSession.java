@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.Identity;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.resp.RespVersion;
@@ -168,6 +169,14 @@ public final class ClientSession {
     return listens.equals(NOWHERE) ? "normal" : "pubsub";
   }
 
+  /** Whether it matches all filters of CLIENT KILL. */
+  public boolean isMeantBy(ConnectionCommand.ClientKill kill, long nowMillis) {
+    return kill.id().orElse(id) == id && kill.type().map(type()::equals).orElse(true)
+        && kill.address().map(address::equals).orElse(true) && kill.localAddress().map(localAddress::equals).orElse(true)
+        && kill.user().map(identity().user().name()::equals).orElse(true)
+        && (kill.maxAgeSeconds().isEmpty() || nowMillis - openedAtMillis >= kill.maxAgeSeconds().getAsLong() * 1000);
+  }
+
   /** @throws NoRoomException if the connection may not keep so many more keys */
   public void checkRoomToWatch(List<Key> more) {
     long before = watchedMemory.bytes();
@@ -199,6 +208,13 @@ public final class ClientSession {
     noEvict = false;
     noTouch = false;
     terms = ConnectionTerms.fresh(id).withIdentity(identity());
+  }
+
+  /** The line of CLIENT LIST for a node that has not answered. It has the fields that clients parse. */
+  public static String lineOfUnreachable(String node) {
+    return "id=0 addr=0.0.0.0:0 laddr=0.0.0.0:0 fd=-1 name=unreachable:" + node + " age=0 idle=0 flags=N db=0 " + NOWHERE
+        + " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd="
+        + NO_COMMAND + " user= redir=-1 resp=2 lib-name= lib-ver=";
   }
 
   /**

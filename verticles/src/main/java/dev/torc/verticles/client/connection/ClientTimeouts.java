@@ -9,18 +9,24 @@ import org.slf4j.LoggerFactory;
 /** Finds a client that is idle, stops in the middle of a command, does not log in, or reads none of its replies. */
 final class ClientTimeouts {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+  /** The soft limit of Redis for subscribers. */
+  private static final long SUBSCRIBER_BYTES = 8 << 20;
+  private static final long SUBSCRIBER_MILLIS = 60_000;
 
   private final ClientSettings limits;
   private final ClientSession session;
   private final ReplyOutlet outlet;
   /** Since when a command is incomplete; 0 if none is. */
   private long partialSinceMillis;
+  /** When the client was last no subscriber above the soft limit. */
+  private long withinLimitMillis;
   private long receivedNanos = SystemClock.nanos();
 
   ClientTimeouts(ClientSettings limits, ClientSession session, ReplyOutlet outlet) {
     this.limits = limits;
     this.session = session;
     this.outlet = outlet;
+    this.withinLimitMillis = session.openedAtMillis;
   }
 
   void onReceived(long nowNanos) {
@@ -41,9 +47,12 @@ final class ClientTimeouts {
    * Whether the connection must be closed. It logs the reason.
    *
    * @param isIdle whether the client waits for no reply or message
+   * @param subscriberBytes all that waits for the client; negative unless it is a subscriber
    */
-  boolean hasExpired(long nowMillis, boolean isIdle, boolean isPaused) {
+  boolean hasExpired(long nowMillis, boolean isIdle, boolean isPaused, long subscriberBytes) {
     boolean hasUnread = outlet.unsentBytes() > 0;
+    withinLimitMillis = subscriberBytes > SUBSCRIBER_BYTES ? withinLimitMillis : nowMillis;
+    boolean isSpared = subscriberBytes >= 0 && nowMillis - withinLimitMillis <= SUBSCRIBER_MILLIS;
     if (isIdle && !hasUnread && exceeds(nowMillis - session.lastActiveMillis, limits.idleTimeoutMillis())) {
       LOG.debug("closing {}: idle", session.address);
     } else if (!isPaused && partialSinceMillis > 0
@@ -52,7 +61,7 @@ final class ClientTimeouts {
     } else if (!session.identity().isKnown()
         && exceeds(nowMillis - session.unknownSinceMillis, limits.loginTimeoutMillis())) {
       LOG.debug("closing {}: it has not logged in in time", session.address);
-    } else if (hasUnread && exceeds(stalledMillis(isPaused), limits.unreadTimeoutMillis())) {
+    } else if (hasUnread && !isSpared && exceeds(stalledMillis(isPaused), limits.unreadTimeoutMillis())) {
       LOG.info("closing {}: for {} ms it has read none of its replies, and sent nothing", session.address,
           limits.unreadTimeoutMillis());
     } else {

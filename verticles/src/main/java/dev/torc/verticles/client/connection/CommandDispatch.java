@@ -24,7 +24,6 @@ import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KvCommand;
-import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -80,7 +79,7 @@ final class CommandDispatch {
   private long execBytes;
   /** The keys of all commands in progress. Each key is a request to the coordinator. */
   private int keysInProgress;
-  /** A command that waits for the end of CLIENT PAUSE; until then nothing else is read. */
+  /** A command that waits for the end of CLIENT PAUSE, or for other nodes. Until then nothing else is read. */
   private List<Bytes> held;
   /** A command such as SUBSCRIBE that waits for the earlier ones, because they may send messages; null if none does. */
   private List<Bytes> deferred;
@@ -277,8 +276,11 @@ final class CommandDispatch {
     if (millis > 0) {
       held = words;
       loop.later(Math.min(millis, LONGEST_TIMER_MILLIS), connection::onPauseEnd);
+    } else if (CommandHandler.changesMessages(command)
+        && !loop.handler().mayListen(command, connection, connection::onUnpaused)) {
+      held = words;
     }
-    return millis > 0;
+    return held != null;
   }
 
   private ReplyMode takeReplyMode() {
@@ -404,7 +406,9 @@ final class CommandDispatch {
     private void takeTicket() {
       ticket = pipeline.open(session.version());
       mode = command instanceof ConnectionCommand.ClientReply ? session.replyMode : takeReplyMode();
-      if (!isPlain && CommandHandler.changesMessages(command)) {
+      // As in Redis, the messages of a subscriber's own command follow its reply.
+      if ((!isPlain && CommandHandler.changesMessages(command))
+          || (listener.isActive() && !command.onlyReads() && !CommandHandler.mayWaitLong(command))) {
         listener.confirmBy(ticket);
       }
       if (tracker.isOn()) {
@@ -544,12 +548,6 @@ final class CommandDispatch {
         tracker.onRead(tracked);
       }
       loop.handler().follow(path, new CommandCall(words, command, connection, terms, this::answer), connection);
-      if (!hasEnded && command instanceof PubSubCommand.Publish) {
-        // The message has left. Later commands need not wait for the number of its receivers.
-        var passed = claim;
-        claim = null;
-        passed.done();
-      }
     }
 
     /** A read ends at its next step once its client has left. */

@@ -25,6 +25,15 @@ public interface CommandHandler {
    */
   void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply);
 
+  /**
+   * Whether the other nodes know that a client of this one listens for the messages that the command asks for.
+   *
+   * @param later otherwise follows on any thread, when the command may be tried again
+   */
+  default boolean mayListen(Command command, ClientConnection connection, Runnable later) {
+    return true;
+  }
+
   /** @param row of the command; null if it is unknown */
   default CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
     return CommandPath.Unordered.OWN;
@@ -44,7 +53,15 @@ public interface CommandHandler {
     return mayWaitLong(command) || command instanceof AclCommand.SetUser || command instanceof AclCommand.DelUser
         || command instanceof ServerCommand.ConfigSet || command instanceof ServerCommand.Shutdown
         || command instanceof TransactionCommand.Exec
-        || command instanceof TransactionCommand.Watch || command instanceof ConnectionCommand.ClientTracking;
+        || command instanceof TransactionCommand.Watch || command instanceof ConnectionCommand.ClientTracking
+        || concernsOthers(command);
+  }
+
+  /** Whether the command names, lists or pauses other connections. */
+  static boolean concernsOthers(Command command) {
+    return command instanceof ConnectionCommand.ClientList || command instanceof ConnectionCommand.ClientKill
+        || command instanceof ConnectionCommand.ClientUnblock || command instanceof ConnectionCommand.ClientPause
+        || command instanceof ConnectionCommand.ClientUnpause;
   }
 
   /** Whether the command waits for an element, for replicas or for its reader, as long as its client wants. */
@@ -71,7 +88,8 @@ public interface CommandHandler {
    */
   static boolean isAtOnce(Command command) {
     return command instanceof ConnectionCommand
-        && !(command instanceof ConnectionCommand.ClientTracking || command instanceof ConnectionCommand.Sync)
+        && !(command instanceof ConnectionCommand.ClientTracking || command instanceof ConnectionCommand.Sync
+            || concernsOthers(command))
         || command instanceof Command.Refused
         || command instanceof Command.Answered || command instanceof PubSubCommand.Subscribe
         || command instanceof PubSubCommand.Unsubscribe || command instanceof KvCommand.Levels

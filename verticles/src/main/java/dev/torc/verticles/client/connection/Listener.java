@@ -22,8 +22,8 @@ import java.util.SequencedSet;
 
 /**
  * The channels to which one client listens, and the messages that wait to be sent to it. A message follows the reply to
- * the last command that has changed what the client listens to, and no further reply passes it. So it lies between the
- * confirmations of SUBSCRIBE and UNSUBSCRIBE.
+ * the last command that has changed what the client listens to, or that may have sent it. No further reply passes it.
+ * So it lies between the confirmations of SUBSCRIBE and UNSUBSCRIBE.
  */
 final class Listener {
   /** The entries of a name in the sets of the connection and of the node. */

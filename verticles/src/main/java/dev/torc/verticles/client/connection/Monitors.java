@@ -1,8 +1,11 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.path.request.Identity;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.ShownCommand;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.QuotedWord;
@@ -10,16 +13,19 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /**
  * The clients of this node that have sent MONITOR. Their lines wait as messages of channels do, so a slow reader is
- * closed at the same limits. Any thread may use it.
+ * closed at the same limits. At the client port, they get the commands of all nodes. Any thread may use it.
  */
 public final class Monitors {
   private static final List<Bytes> MONITOR = List.of(Bytes.of("MONITOR"));
 
   private final Channels channels;
   private final CopyOnWriteArrayList<ClientConnection> clients = new CopyOnWriteArrayList<>();
+  /** Null while no other node has a monitor. */
+  private volatile Consumer<Message> others;
 
   Monitors(Channels channels) {
     this.channels = channels;
@@ -33,7 +39,18 @@ public final class Monitors {
     clients.remove(client);
   }
 
-  public boolean isEmpty() { return clients.isEmpty(); }
+  /** Whether no node has a monitor for the commands of this one. */
+  public boolean isEmpty() { return clients.isEmpty() && others == null; }
+
+  /** @param outlet null if no other node has a monitor */
+  public void forwardTo(Consumer<Message> outlet) {
+    others = outlet;
+  }
+
+  /** Those that get the commands of all nodes. */
+  public List<ClientConnection> ofCluster() {
+    return clients.stream().filter(client -> !client.isClusterClient()).toList();
+  }
 
   void onCommand(ClientSession from, CommandSpec spec, List<Bytes> words) {
     ShownCommand.forMonitor(spec, words).ifPresent(shown -> show(from.terms().database(), from.address, shown));
@@ -45,9 +62,27 @@ public final class Monitors {
     var line = new StringBuilder().append(micros / 1_000_000).append('.')
         .append(Long.toString(1_000_000 + micros % 1_000_000).substring(1)).append(" [")
         .append(database).append(' ').append(source).append(']');
+    if (others instanceof Consumer<Message> outlet) {
+      outlet.accept(new Message(Message.Kind.COMMAND, Bytes.of(line.toString()),
+          new ByteWriter(64).all(shown.words(), (word, out) -> out.bytes(word)).bool(shown.isCut()).finish()));
+    }
+    show(line.toString(), shown, clients);
+  }
+
+  /** A command of another node. */
+  public void show(Message message) {
+    var in = new ByteReader(message.text().array());
+    show(message.name().text(), new ShownCommand(in.all(ByteReader::bytes), in.bool()), ofCluster());
+  }
+
+  private void show(String head, ShownCommand shown, List<ClientConnection> to) {
+    if (to.isEmpty()) {
+      return;
+    }
+    var line = new StringBuilder(head);
     shown.words().forEach(word -> line.append(' ').append(QuotedWord.of(word)));
     var message = channels.share(RespValue.simple(line.toString()));
-    for (var client : clients) {
+    for (var client : to) {
       message.retain();
       client.loop().run(() -> {
         if (client.messages().isMonitor() && maySee(client.session().identity(), shown)) {

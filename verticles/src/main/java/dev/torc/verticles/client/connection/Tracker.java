@@ -6,7 +6,6 @@ import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ClientTracking;
 import dev.torc.protocol.command.ConnectionCommand.TrackingMode;
 import dev.torc.protocol.command.FunctionCommand;
-import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -42,8 +41,6 @@ public final class Tracker {
   /** If more invalidations wait, the client gets one for everything. */
   private static final int MOST_WAITING = 10_000;
   private static final long NO_TICKET = -1;
-  private static final RespValue CHANNEL = RespValue.bulk("__redis__:invalidate");
-  private static final RespValue INVALIDATE = RespValue.bulk("invalidate");
   private static final String SWITCH = " before disabling tracking for this client, and then re-enabling it with a"
       + " different mode.";
 
@@ -63,6 +60,8 @@ public final class Tracker {
   /** Whether CLIENT CACHING has reversed the mode for the next command. */
   private boolean isReversed;
   private boolean isBroken;
+  /** Whether another node has the connection of the redirect. */
+  private boolean isRedirectElsewhere;
 
   /**
    * @param name empty for everything
@@ -80,9 +79,13 @@ public final class Tracker {
 
   // ---- the commands of CLIENT
 
-  /** CLIENT TRACKING ON. */
-  public RespValue begin(ClientTracking asked) {
-    var refusal = refusal(asked);
+  /**
+   * CLIENT TRACKING ON.
+   *
+   * @param isElsewhere whether another node has the connection of its redirect
+   */
+  public RespValue begin(ClientTracking asked, boolean isElsewhere) {
+    var refusal = refusal(asked, isElsewhere);
     if (refusal.isPresent()) {
       return RespValue.error(refusal.get());
     }
@@ -94,6 +97,7 @@ public final class Tracker {
     }
     prefixes.addAll(added);
     options = asked;
+    isRedirectElsewhere = isElsewhere;
     lastTicket = replies.lastTicket();
     blockingKeys = List.of();
     isBroken = false;
@@ -102,8 +106,8 @@ public final class Tracker {
   }
 
   /** The error if the connection cannot have these options. */
-  public Optional<String> refusal(ClientTracking asked) {
-    if (asked.redirect() != 0 && target(asked.redirect()).isEmpty()) {
+  public Optional<String> refusal(ClientTracking asked, boolean isElsewhere) {
+    if (!isElsewhere && lacksRedirect(asked)) {
       return Optional.of(Errors.NO_SUCH_REDIRECT);
     }
     var present = isOn() ? options.mode() : asked.mode();
@@ -133,11 +137,10 @@ public final class Tracker {
         + "'. Prefixes for a single client must not overlap.");
   }
 
-  /** A user with restricted rights cannot send messages to the connections of other users. */
-  private Optional<ClientConnection> target(long id) {
-    var own = connection.session().identity();
-    return connection.loop().clients().find(id)
-        .filter(other -> own.isUnrestricted() || other.session().identity().user().name().equals(own.user().name()));
+  /** Whether the options name a connection that this node does not have. */
+  public boolean lacksRedirect(ClientTracking asked) {
+    return asked.redirect() != 0 && connection.loop().clients().redirects()
+        .find(asked.redirect(), Redirects.owner(connection.session().identity())).isEmpty();
   }
 
   /** CLIENT TRACKING OFF, RESET, or the end of the connection. */
@@ -314,12 +317,12 @@ public final class Tracker {
     var byPrefix = new LinkedHashMap<Bytes, Set<Bytes>>();
     for (var invalid : due) {
       if (invalid.prefix.isEmpty()) {
-        send(invalid.name.map(name -> RespValue.bulks(List.of(name))).orElse(RespValue.NIL));
+        send(invalid.name.map(List::of));
       } else if (identity.isUnrestricted() || identity.user().mayRead(invalid.name.orElseThrow())) {
         byPrefix.computeIfAbsent(invalid.prefix.get(), first -> new LinkedHashSet<>()).add(invalid.name.orElseThrow());
       }
     }
-    byPrefix.values().forEach(names -> send(RespValue.bulks(names)));
+    byPrefix.values().forEach(names -> send(Optional.of(List.copyOf(names))));
     return !due.isEmpty();
   }
 
@@ -331,25 +334,14 @@ public final class Tracker {
     return due;
   }
 
-  private void send(RespValue names) {
+  /** @param names empty for everything */
+  private void send(Optional<List<Bytes>> names) {
     long id = redirect();
     if (id > 0) {
-      target(id).ifPresentOrElse(other -> other.loop().run(() -> sendAt(other, names)), () -> onBroken(id));
+      connection.loop().clients().redirects().send(id, isRedirectElsewhere,
+          Redirects.owner(connection.session().identity()), names, () -> connection.loop().run(() -> onBroken(id)));
     } else if (connection.session().version() == RespVersion.RESP3) {
-      connection.messages().push(new RespValue.Push(List.of(INVALIDATE, names)));
-    }
-  }
-
-  /**
-   * On the event loop of the other connection. With RESP2, it gets invalidations only while it listens to a channel.
-   */
-  private void sendAt(ClientConnection other, RespValue names) {
-    if (other.isLeaving()) {
-      connection.loop().run(() -> onBroken(other.session().id));
-    } else if (other.session().version() == RespVersion.RESP3) {
-      other.messages().push(new RespValue.Push(List.of(INVALIDATE, names)));
-    } else if (other.mayOnlyListen()) {
-      other.messages().push(Channels.push(PubSubCommand.Kind.CHANNEL, "message", CHANNEL, names));
+      connection.messages().push(Redirects.invalidation(names));
     }
   }
 

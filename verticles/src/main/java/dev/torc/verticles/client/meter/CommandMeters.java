@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.meter;
 
+import dev.torc.commands.run.Lookups;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
@@ -89,6 +90,8 @@ public final class CommandMeters {
   private final LongAdder errors = new LongAdder();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
+  private final LongAdder keyspaceHits = new LongAdder();
+  private final LongAdder keyspaceMisses = new LongAdder();
   private final HotKeys hotKeys = new HotKeys();
   private final SlowLog slowLog = new SlowLog();
   private final Traffic traffic = new Traffic();
@@ -257,11 +260,19 @@ public final class CommandMeters {
     return errors.sum();
   }
 
+  public void add(Lookups lookups) {
+    if (!lookups.isEmpty()) {
+      keyspaceHits.add(lookups.hits());
+      keyspaceMisses.add(lookups.misses());
+    }
+  }
+
+  /** The keys that reads of any kind have found. */
   public long hits() {
-    return hits.sum();
+    return keyspaceHits.sum();
   }
 
   public long misses() {
-    return misses.sum();
+    return keyspaceMisses.sum();
   }
 }

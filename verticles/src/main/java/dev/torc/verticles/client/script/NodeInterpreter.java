@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.path.order.CommitMessages;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.ProgramHost;
@@ -99,7 +100,7 @@ public final class NodeInterpreter implements Interpreter {
   /** Sends the events of such a program, after its commit. Returns whether it has left expired fields. */
   public boolean onFound(Bytes reply) {
     var results = ProgramResult.decode(reply);
-    results.forEach(result -> result.events().forEach(node.notifications()::send));
+    new CommitMessages(node.notifications(), node.view().policies().events(), node.wallMillis()).send(results);
     return results.stream().anyMatch(result -> result.rest().isPresent());
   }
 
@@ -218,7 +219,7 @@ public final class NodeInterpreter implements Interpreter {
     }
 
     @Override
-    public boolean maySpill() {
+    public boolean hasFormatSeven() {
       return node.view().format() > Format.SIXTH;
     }
 
@@ -283,7 +284,7 @@ public final class NodeInterpreter implements Interpreter {
     }
 
     private CompletableFuture<RespValue> count(PubSubCommand command) {
-      return node.clients().census().reply(command, Optional.of(node.shared()));
+      return node.clients().census().reply(command, node.notifications().broadcast()::askListeners);
     }
 
     @Override

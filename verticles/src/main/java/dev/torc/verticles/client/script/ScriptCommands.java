@@ -20,7 +20,6 @@ import java.util.function.Consumer;
 
 /** The commands about scripts, functions and transactions. There is one for each event loop. */
 public final class ScriptCommands {
-  private final PubSubCommands messages;
   private final Vertx vertx;
   private final KeyCommands keys;
   private final NodeInterpreter interpreter;
@@ -35,7 +34,6 @@ public final class ScriptCommands {
    */
   public ScriptCommands(CommandHandler others, PubSubCommands messages, KeyCommands keys, NodeState node,
       NodeInterpreter interpreter, Requests requests, Context context) {
-    this.messages = messages;
     this.vertx = context.owner();
     this.keys = keys;
     this.interpreter = interpreter;
@@ -84,7 +82,6 @@ public final class ScriptCommands {
       var call = found.call();
       place.send(keys.work(call, declared, Map.of(call.sha1(), text), call.isReadOnly(), by), result -> {
         ScriptCalls.logDenials(result, connection, by);
-        result.messages().forEach(message -> messages.publishForScript(message.publish()));
         place.answer(ProgramReplies.of(result));
       }, place::fail);
     }, place::answer));

@@ -36,7 +36,6 @@ import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.transfer.RespInput;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,6 +114,10 @@ final class Transactions {
           + "commands on keys, scripts and PUBLISH"));
     } else if (connection.isClusterClient() && commands.stream().anyMatch(Transactions::leavesDatabaseZero)) {
       reply.accept(RespValue.error(Errors.SELECT_IN_CLUSTER));
+    } else if (!commands.isEmpty() && by.watched().isEmpty()
+        && commands.stream().allMatch(PubSubCommand.Publish.class::isInstance)) {
+      messages.publish(commands.stream().map(PubSubCommand.Publish.class::cast).toList(), connection, by,
+          RespValue::array, reply);
     } else if (!ProgramSteps.usesKeys(exec, by) || foreign >= 0 && commands.size() == 1 && by.watched().isEmpty()) {
       runInTurn(commands, connection, by, reply);
     } else if (foreign >= 0) {
@@ -143,9 +146,8 @@ final class Transactions {
    * A command that this node runs after the commit.
    *
    * @param step the place of its reply in that of EXEC
-   * @param isOfScript whether it is a message of the script at this place, whose reply the script has got already
    */
-  private record Later(int step, boolean isOfScript, Command command) {}
+  private record Later(int step, Command command) {}
 
   /** A transaction whose commands form one program. */
   private final class Together {
@@ -155,6 +157,7 @@ final class Transactions {
     private final ConnectionTerms by;
     private final List<Program.Step> steps = new ArrayList<>();
     private final List<Later> later = new ArrayList<>();
+    private final List<ProgramResult.Message> published = new ArrayList<>();
     private final List<Key> declared = new ArrayList<>();
     private final Map<String, Bytes> texts = new HashMap<>();
     private Line.Place place;
@@ -218,7 +221,11 @@ final class Transactions {
     }
 
     private void runLater(int step, Command command) {
-      later.add(new Later(step, false, command));
+      if (command instanceof PubSubCommand.Publish publish) {
+        published.add(new ProgramResult.Message(step, publish));
+      } else {
+        later.add(new Later(step, command));
+      }
       steps.add(new Program.Later());
     }
 
@@ -231,12 +238,12 @@ final class Transactions {
       var work = keys.work(new Program.Transaction(watched, steps), declared, texts, onlyReads, by);
       boolean usesAnyKey = commands.stream().anyMatch(ProgramSteps::usesAnyKey);
       keys.refusalOfSlots(declared).ifPresentOrElse(error -> place.answer(RespValue.error(error)),
-          () -> place.send(usesAnyKey ? work.onAnyKey() : work, this::onResult, place::fail));
+          () -> place.publishing(published).send(usesAnyKey ? work.onAnyKey() : work, this::onResult, place::fail));
     }
 
     private void onResult(ProgramResult result) {
       ScriptCalls.logDenials(result, connection, by);
-      boolean isComplete = later.isEmpty() && result.messages().isEmpty() && database == by.database();
+      boolean isComplete = later.isEmpty() && published.isEmpty() && database == by.database();
       // There are no elements after an error, or after a change of a watched key.
       var elements = isComplete ? Optional.<List<RespValue>>empty() : RespInput.elements(result.reply());
       if (elements.isEmpty()) {
@@ -246,47 +253,14 @@ final class Transactions {
       if (database != by.database()) {
         connection.session().terms(connection.session().terms().withDatabase(database));
       }
-      result.messages().forEach(message -> later.add(new Later(message.step(), true, message.publish())));
-      later.sort(Comparator.comparingInt(Later::step));
-      if (!later.isEmpty() && later.stream().allMatch(it -> it.command instanceof PubSubCommand.Publish
-          || it.command instanceof Command.Refused || it.command instanceof Command.Answered)) {
-        publishAll(new ArrayList<>(elements.get()));
-      } else {
-        runLater(new ArrayList<>(elements.get()));
+      var replies = new ArrayList<>(elements.get());
+      for (int i = 0; i < published.size(); i++) {
+        replies.set(published.get(i).step(), place.receivers(i));
       }
-    }
-
-    private void perform(Later it, Consumer<RespValue> reply) {
-      if (it.isOfScript && it.command instanceof PubSubCommand.Publish publish) {
-        messages.publishForScript(publish);
-        reply.accept(RespValue.OK);
-      } else {
-        others.run(it.command, connection, by, reply);
-      }
-    }
-
-    /** They leave at once. Otherwise the messages of the next program in the same request could pass them. */
-    private void publishAll(List<RespValue> replies) {
-      int[] unanswered = {later.size()};
-      for (var it : later) {
-        perform(it, answer -> {
-          if (!it.isOfScript) {
-            replies.set(it.step, answer);
-          }
-          if (--unanswered[0] == 0) {
-            place.answer(RespValue.array(replies));
-          }
-        });
-      }
-    }
-
-    private void runLater(List<RespValue> replies) {
       InTurn.run(later.size(), (number, next) -> {
         var it = later.get(number);
-        runAlone(true, own -> perform(it, own), answer -> {
-          if (!it.isOfScript) {
-            replies.set(it.step, counted(answer, by));
-          }
+        runAlone(true, own -> others.run(it.command, connection, by, own), answer -> {
+          replies.set(it.step, counted(answer, by));
           next.run();
         });
       }, () -> place.answer(RespValue.array(replies)));

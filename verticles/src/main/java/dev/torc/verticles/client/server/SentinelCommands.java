@@ -3,6 +3,7 @@ package dev.torc.verticles.client.server;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.ServerCommand.Sentinel.Question;
 import dev.torc.protocol.resp.RespValue;
@@ -11,6 +12,7 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientSession;
 import dev.torc.verticles.client.reply.LocalEnd;
 import dev.torc.verticles.client.reply.SentinelReplies;
+import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
@@ -65,7 +67,9 @@ record SentinelCommands(Vertx vertx, NodeState node) {
     if (master.equals(view.self().id()) || view.member(master).isEmpty()) {
       result.accept(true);
     } else {
-      node.clients().polls().askOne(master, PeerMessage.Subject.PRESENCE, node.shared(), vertx, result);
+      var back = Scopes.backOn(vertx.getOrCreateContext());
+      var unused = node.clients().polls().askOne(master, PeerMessage.Subject.PRESENCE, Bytes.EMPTY, node.shared())
+          .thenAccept(answers -> back.execute(() -> result.accept(!answers.isEmpty())));
     }
   }
 }
