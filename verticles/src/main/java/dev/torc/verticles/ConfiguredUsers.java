@@ -1,6 +1,7 @@
 package dev.torc.verticles;
 
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.engine.BackupReader;
 import dev.torc.engine.RocksEngine;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
@@ -17,17 +18,34 @@ import java.util.stream.Stream;
  * At its first start, a node has none to compare with. It then makes the users that the cluster lacks, and changes
  * none: an operator may have set another password since this configuration was written. A user that is no longer named
  * stays. Otherwise a file that is missing once would open the cluster, or lock all clients out.
+ *
+ * <p>
+ * A restored node compares with the configurations of the nodes in the backup. So a new password replaces that of the
+ * backup, and an unchanged line brings no retired password back.
  */
 record ConfiguredUsers(List<UserChange.Set> users) {
   private static final String FILE = "configured-users";
 
   /** The users at the last start, one in each line; empty if there was none. */
   static Optional<List<String>> kept(RocksEngine engine) {
-    return engine.load(FILE).map(bytes -> Bytes.of(bytes).text().lines().toList());
+    return engine.load(FILE).map(ConfiguredUsers::lines);
+  }
+
+  private static List<String> lines(byte[] file) {
+    return Bytes.of(file).text().lines().toList();
+  }
+
+  /** The users of the backup's configurations count as those at the last start of the restored node. */
+  static void inherit(BackupReader backup, RocksEngine engine) {
+    save(backup.metadata(FILE).stream().flatMap(file -> lines(file).stream()).distinct().toList(), engine);
+  }
+
+  private static void save(List<String> lines, RocksEngine engine) {
+    engine.save(FILE, Bytes.of(String.join("\n", lines)).array());
   }
 
   void keep(RocksEngine engine) {
-    engine.save(FILE, Bytes.of(String.join("\n", users.stream().map(ConfiguredUsers::line).toList())).array());
+    save(users.stream().map(ConfiguredUsers::line).toList(), engine);
   }
 
   /** Hashes stand in place of passwords. */

@@ -164,7 +164,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
         key.take(ClusterKey.drawn(),
             Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
-          RocksEngine.outlastStall(() -> save(node, plan));
+          RocksEngine.outlastStall(() -> save(node, plan, reader));
           key.keepIn(unfinished.resolve(node.member().name()));
         }
       } finally {
@@ -262,8 +262,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     }
   }
 
-  /** The users that the configuration names are not noted, so a new node creates only those that are missing. */
-  private static void save(NewNode node, Plan plan) {
+  private static void save(NewNode node, Plan plan, BackupReader backup) {
     var files = new ClusterFiles(node.engine(), node.member().id(), plan.place, new ConfiguredUsers(List.of()));
     files.members(plan.members);
     files.topology(plan.topology);
@@ -271,6 +270,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     // Without votes, the node would have no seat in the council.
     files.votes(AcceptorState.none(Seat.ofFounder(node.member().id()).number()));
     plan.place.keep(node.engine());
+    ConfiguredUsers.inherit(backup, node.engine());
     node.engine().save(ClusterFiles.FORMER_LAYOUT, plan.layout.encode());
     // The restored cluster is younger than the one whose backup it holds.
     new StartFiles(node.directory()).keep(new Directory.Origin(SystemClock.wallMillis(), false));

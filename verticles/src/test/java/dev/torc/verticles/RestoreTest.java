@@ -43,10 +43,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.RocksDBException;
 
 /** The rules of storage that a restore must know. The copies are of two replicas that differ. */
@@ -132,6 +135,27 @@ class RestoreTest {
         assertThat(client.askAll("SMEMBERS hinted-key", "SCARD hinted-key")).containsExactly("['old']", ":1");
       }
     }
+  }
+
+  /** The original was configured with one password, and a client has set another one before the backup. */
+  @ParameterizedTest
+  @CsvSource({"later, later", "configured, rotated"})
+  void aRestoredNodeAdmitsNoRetiredPassword(String configured, String admitted, @TempDir Path target) {
+    var original = new Restore(copies, TWO.subList(0, 1), target.resolve("original"), false).run().getFirst();
+    try (var node = withPassword(original, "configured"); var client = node.connect()) {
+      assertThat(client.askAll("AUTH configured", "CONFIG SET requirepass rotated")).containsOnly("+OK");
+    }
+    var restored = new Restore(List.of(copy(original.directory(), List.of())), TWO.subList(0, 1),
+        target.resolve("restored"), false).run().getFirst();
+
+    try (var node = withPassword(restored, configured); var client = node.connect()) {
+      assertThat(Stream.of("configured", "rotated", "later").filter(it -> client.ask("AUTH " + it).equals("+OK")))
+          .containsExactly(admitted);
+    }
+  }
+
+  private static OneNode withPassword(Restore.Restored node, String password) {
+    return OneNode.start(node.directory(), Map.of("name", "n1", "cluster.replicas", "3", "requirepass", password));
   }
 
   @Test
