@@ -176,7 +176,7 @@ public final class ImportCommand extends Subcommand {
     var scratch = to.directory();
     try (var copies = BackupCopies.of(List.of(source), backup, targets, scratch, line -> report.say("%s", line));
         var restored = BackupNode.start(copies.directories(), scratch, starter, report)) {
-      restored.export(to, selection, node.login(), report);
+      restored.export(to, selection, report);
     } catch (IOException | UncheckedIOException failed) {
       throw new TransferException("the backup cannot be unpacked in " + scratch + ": " + failed, failed);
     }

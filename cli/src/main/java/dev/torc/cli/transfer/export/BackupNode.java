@@ -20,13 +20,18 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
-/** A backup that is restored into one temporary node in this process, so that commands can read it. */
+/**
+ * A backup that is restored into one temporary node in this process, so that commands can read it. The node has a
+ * random password, so no login of the backup is needed.
+ */
 public final class BackupNode implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
 
   private final Path directory;
   private final int[] ports;
+  private final String password = UUID.randomUUID().toString();
   private NodeStarter.RunningNode node;
 
   private BackupNode(Path directory, int[] ports) {
@@ -60,21 +65,20 @@ public final class BackupNode implements AutoCloseable {
         "torc.request.timeout", "1m", "torc.engine.low-space", "0", "torc.client.stop-delay", "0",
         "torc.log.level", "warn"));
     keys.put("torc.sentinel.port", "off");
+    keys.put("torc.users", "user default on >" + password + " ~* &* +@all");
     // A backup does not name the limits of its cluster, which may be above the defaults.
     keys.put("torc.client.max-key", "64 KiB");
     keys.put("torc.client.output-limit", "1 GiB");
     return NodeConfig.of(keys);
   }
 
-  /** @param login of a user of the backup */
-  ClusterAccess access(Login login) {
-    return new ClusterAccess(
-        new NodeQuery(HOST, ports[0], NodeQuery.ANSWER_MILLIS, new Login(login.user(), login.password())));
+  ClusterAccess access() {
+    return new ClusterAccess(new NodeQuery(HOST, ports[0], NodeQuery.ANSWER_MILLIS, new Login("", password)));
   }
 
   /** Writes the selected keys into files, which outlast this node. */
-  public void export(UnpackedBackup to, KeySelection selection, Login login, TransferReport report) throws IOException {
-    try (var cluster = access(login)) {
+  public void export(UnpackedBackup to, KeySelection selection, TransferReport report) throws IOException {
+    try (var cluster = access()) {
       ExportCommand.write(cluster, selection::includes, to.keys(), report);
       to.siblings().write(out -> KeySiblings.scan(cluster.connect(), selection::includes, report, found -> {
         found.hiddenType().ifPresent(type -> report.problem("skipped a sibling of " + found.siblings().place().key()

@@ -3,12 +3,14 @@ package dev.torc.cli.transfer.export;
 import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
+import dev.torc.cli.remote.TargetOptions;
 import dev.torc.cli.transfer.context.ClusterAccess;
 import dev.torc.cli.transfer.context.TransferReport;
 import dev.torc.cluster.key.Key;
 import dev.torc.engine.files.SyncedFile;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.RdbExport;
 import dev.torc.verticles.transfer.TransferException;
@@ -23,6 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Writes the keys and functions of the cluster, or of a backup, as an RDB file. */
@@ -38,8 +41,16 @@ public final class ExportCommand extends Subcommand {
   private Path file;
 
   @Parameters(index = "1..*", paramLabel = "COPY",
-      description = "To export a backup: the directories that torc backup made, one of each node.")
-  private List<Path> copies = List.of();
+      description = "To export a backup: the directories that torc backup made, one of each node. Or one target of"
+          + " backups.")
+  private List<String> sources = List.of();
+
+  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST,
+      description = "Which backup of a target (default ${DEFAULT-VALUE}).")
+  private String backupName;
+
+  @Mixin
+  private TargetOptions targets;
 
   @Mixin
   private AskedNode node;
@@ -54,14 +65,34 @@ public final class ExportCommand extends Subcommand {
     if (Files.exists(file) || !Files.isDirectory(directory)) {
       throw new ConfigException("FILE", file, "a new file in a directory that exists");
     }
-    try (var report = new TransferReport(out(), err());
-        var backup = copies.isEmpty() ? null : BackupNode.start(copies, directory, starter, report);
-        var cluster = backup == null ? ClusterAccess.of(node) : backup.access(node.login())) {
-      write(cluster, (database, name) -> true, file, report);
-      countSiblings(cluster, report);
+    if (sources.isEmpty() && !backupName.equals(BackupArchive.LATEST)) {
+      throw ConfigException.line("--backup " + backupName + " needs a target behind FILE");
+    }
+    try (var report = new TransferReport(out(), err())) {
+      if (sources.isEmpty()) {
+        ofCluster(report);
+      } else {
+        ofBackup(directory, report);
+      }
       return report.exitCode();
     } catch (IOException | UncheckedIOException failed) {
       throw new TransferException(file + " cannot be written: " + failed.getMessage(), failed);
+    }
+  }
+
+  private void ofCluster(TransferReport report) throws IOException {
+    try (var cluster = ClusterAccess.of(node)) {
+      write(cluster, (database, name) -> true, file, report);
+      countSiblings(cluster, report);
+    }
+  }
+
+  private void ofBackup(Path scratch, TransferReport report) throws IOException {
+    try (var copies = BackupCopies.of(sources, backupName, targets, scratch, line -> report.say("%s", line));
+        var backup = BackupNode.start(copies.directories(), scratch, starter, report);
+        var cluster = backup.access()) {
+      write(cluster, (database, name) -> true, file, report);
+      countSiblings(cluster, report);
     }
   }
 
