@@ -48,6 +48,8 @@ public final class BackupArchive implements AutoCloseable {
   private static final Pattern PIECE = Pattern
       .compile(PIECES + "(\\p{XDigit}{16})/(\\p{XDigit}{64}|" + DRAFTS + ")");
   private static final long RETRY_MILLIS = 300_000;
+  /** A backup reuses no piece that may be archived so soon. */
+  private static final long READABLE_MILLIS = 30 * 86_400_000L;
 
   final BackupTarget target;
 
@@ -192,8 +194,8 @@ public final class BackupArchive implements AutoCloseable {
   /** From here on, the backup exists. */
   void complete(BackupManifest manifest, TargetLease lease) {
     for (var copy : manifest.copies()) {
-      if (!pieces(copy.node()).containsAll(needed(copy))) {
-        throw new BackupException(address + " has lost pieces of " + copy.name() + " during the backup");
+      if (!pieces(copy.node(), 0).containsAll(needed(copy))) {
+        throw new BackupException(address + " has lost or archived pieces of " + copy.name() + " during the backup");
       }
       lease.renew();
     }
@@ -202,11 +204,18 @@ public final class BackupArchive implements AutoCloseable {
 
   // ---- pieces
 
+  /** Those that a new backup need not upload. */
   PieceSet pieces(String node) {
+    return pieces(node, READABLE_MILLIS);
+  }
+
+  /** Those that can be read for so long. */
+  private PieceSet pieces(String node, long millis) {
+    long untilMillis = SystemClock.wallMillis() + millis;
     var pieces = new PieceSet();
     target.list(PIECES + node + "/", piece -> {
       var name = PIECE.matcher(piece.name());
-      if (name.matches() && !piece.name().endsWith(DRAFT)) {
+      if (name.matches() && !piece.name().endsWith(DRAFT) && piece.archivedMillis() > untilMillis) {
         pieces.add(name.group(2));
       }
     });

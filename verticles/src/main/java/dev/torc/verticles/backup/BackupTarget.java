@@ -10,8 +10,15 @@ import java.util.function.Consumer;
  * {@link BackupException}.
  */
 interface BackupTarget extends AutoCloseable {
-  /** @param modifiedMillis by the clock of the target */
-  record Listed(String name, long bytes, long modifiedMillis) {}
+  /**
+   * @param modifiedMillis by the clock of the target
+   * @param archivedMillis from this time on, the object may be in an archive class, which refuses reads
+   */
+  record Listed(String name, long bytes, long modifiedMillis, long archivedMillis) {
+    Listed(String name, long bytes, long modifiedMillis) {
+      this(name, bytes, modifiedMillis, Long.MAX_VALUE);
+    }
+  }
 
   /** Passes each object below a folder at least once, with its whole name. The visitor may delete that object. */
   void list(String folder, Consumer<Listed> visitor);

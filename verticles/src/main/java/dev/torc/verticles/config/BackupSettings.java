@@ -17,7 +17,7 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
 
   private static final String GROUP = "torc.backup.";
 
-  /** Each text but the region may be empty. */
+  /** Each text may be empty. {@link #toString} omits the credentials. */
   public record S3(String endpoint, String region, String accessKey, String secret) {
     @Override
     public String toString() {
@@ -49,7 +49,7 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
         settings.count(GROUP + "keep"), settings.bytes(GROUP + "max-rate"), settings.text(GROUP + "restore"),
         new S3(
             text(settings, "endpoint", "|https?://[\\w.:\\[\\]/-]+", "a URL with http or https, without credentials"),
-            text(settings, "region", "[\\w-]+", "a name such as eu-central-1"),
+            text(settings, "region", "[\\w-]*", "empty, or a name such as eu-central-1"),
             settings.text(GROUP + "access-key").strip(), settings.text(GROUP + "secret").strip()));
   }
 

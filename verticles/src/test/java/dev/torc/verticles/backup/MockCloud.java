@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
@@ -21,6 +23,9 @@ final class MockCloud implements AutoCloseable {
   final List<String> sent = new CopyOnWriteArrayList<>();
   final List<String> authorizations = new CopyOnWriteArrayList<>();
   final List<String> logins = new CopyOnWriteArrayList<>();
+  /** The storage class of each object that has another one than the standard. An upload resets it. */
+  final Map<String, String> classes = new ConcurrentHashMap<>();
+  volatile boolean refusesUploads;
   volatile boolean refusesDeletions;
   volatile int pageSize = 1_000;
   /** Whether a read of this object gets the status 503. */
@@ -57,7 +62,14 @@ final class MockCloud implements AutoCloseable {
     authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
     var name = exchange.getRequestURI().getPath().replaceFirst("/bucket/?", "");
     var method = exchange.getRequestMethod();
-    if (method.equals("PUT")) {
+    if (method.equals("PUT") && refusesUploads) {
+      exchange.getRequestBody().readAllBytes();
+      // S3 refuses before it asks for the body, and this server cannot. So it drops the reason as the client would.
+      answer(exchange, 403, exchange.getRequestHeaders().containsKey("Expect")
+          ? ""
+          : "<Error><Code>AccessDenied</Code><Message>the policy demands encryption</Message></Error>");
+    } else if (method.equals("PUT")) {
+      classes.remove(name);
       objects.put(name, exchange.getRequestBody().readAllBytes());
       answer(exchange, 200, "");
     } else if (method.equals("DELETE") && refusesDeletions) {
@@ -71,6 +83,8 @@ final class MockCloud implements AutoCloseable {
       answer(exchange, 503, "<Error><Code>ServiceUnavailable</Code></Error>");
     } else if (isDenied.test(name)) {
       answer(exchange, 403, "<Error><Code>AccessDenied</Code></Error>");
+    } else if (List.of("GLACIER", "DEEP_ARCHIVE", "INTELLIGENT_TIERING").contains(classes.getOrDefault(name, ""))) {
+      answer(exchange, 403, "<Error><Code>InvalidObjectState</Code></Error>");
     } else if (isCut.test(name)) {
       exchange.sendResponseHeaders(200, objects.get(name).length);
       exchange.getResponseBody().write(objects.get(name), 0, objects.get(name).length - 1);
@@ -94,7 +108,8 @@ final class MockCloud implements AutoCloseable {
         .map(it -> query.contains("delimiter")
             ? "<CommonPrefixes><Prefix>" + it.getKey().replaceFirst("[^/]*$", "") + "</Prefix></CommonPrefixes>"
             : "<Contents><Key>" + it.getKey() + "</Key><Size>" + it.getValue().length
-                + "</Size><LastModified>2020-01-01T00:00:00Z</LastModified></Contents>")
+                + "</Size><LastModified>2020-01-01T00:00:00Z</LastModified><StorageClass>"
+                + classes.getOrDefault(it.getKey(), "STANDARD") + "</StorageClass></Contents>")
         .distinct().collect(Collectors.joining("", "<ListBucketResult>" + next.orElse(""), "</ListBucketResult>"));
   }
 

@@ -17,6 +17,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The AWS library against mocks. It reads no file of this machine's user, and asks no metadata service. */
 @Timeout(120)
@@ -134,6 +136,48 @@ class S3TargetTest {
         assertThat(download.copies().getFirst().resolve("7.sst")).hasContent("content");
       }
     }
+  }
+
+  /** The mock's objects are years old, so Intelligent-Tiering may have archived them. */
+  @ParameterizedTest
+  @CsvSource({"GLACIER, true", "DEEP_ARCHIVE, true", "INTELLIGENT_TIERING, true", "GLACIER_IR, false",
+      "STANDARD_IA, false"})
+  void aBackupUploadsArchivedPiecesAgainAndNoOthers(String storageClass, boolean isArchived) throws IOException {
+    Files.writeString(files.resolve("7.sst"), "content");
+    var piece = "pieces/" + NODE + "/" + BackupArchive.hash(Files.readAllBytes(files.resolve("7.sst")));
+
+    try (var archive = archive("mock")) {
+      var january = backUp(archive, "january").copies().getFirst();
+      cloud.classes.put(piece, storageClass);
+      if (isArchived) {
+        assertThatThrownBy(() -> archive.verify(january)).hasMessageContainingAll("has archived", "delete none");
+      }
+
+      var march = backUp(archive, "march").copies().getFirst();
+
+      archive.verify(march);
+      assertThat(march.newBytes()).isEqualTo(isArchived ? "content".length() : 0);
+    }
+  }
+
+  @Test
+  void aRefusedUploadKeepsItsReason() {
+    cloud.refusesUploads = true;
+    try (var archive = archive("mock")) {
+      assertThatThrownBy(() -> archive.target.write("piece", new byte[PieceUpload.PIECE_BYTES]))
+          .hasMessageContaining("the policy demands encryption");
+    }
+  }
+
+  /** The library reads its property aws.region as it reads AWS_REGION. */
+  @ParameterizedTest
+  @CsvSource({"'', local", "configured, configured"})
+  void withoutARegionThatOfTheEnvironmentApplies(String configured, String signed) {
+    try (var archive = new BackupArchive("s3://bucket", NodeConfig.of(Map.of("torc.backup.endpoint", cloud.url(),
+        "torc.backup.region", configured, "torc.backup.access-key", "mock", "torc.backup.secret", "mock")).backup())) {
+      archive.list();
+    }
+    assertThat(cloud.authorizations).singleElement().asString().contains("/" + signed + "/s3/");
   }
 
   @Test
