@@ -3,6 +3,7 @@ package dev.torc.verticles.gossip;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.datagram.DatagramSocket;
+import io.vertx.core.datagram.DatagramSocketOptions;
 import io.vertx.core.internal.VertxInternal;
 
 /**
@@ -19,11 +20,20 @@ public final class GossipSocket {
     var acceptor = owner.contextBuilder().withEventLoop(owner.acceptorEventLoopGroup().next()).build();
     acceptor.runOnContext(nothing -> {
       try {
-        opened.complete(vertx.createDatagramSocket());
+        opened.complete(create(vertx));
       } catch (RuntimeException failed) {
         opened.fail(failed);
       }
     });
     return opened.future();
+  }
+
+  /** With the transport nio, a socket has one family. That of IPv6 also serves IPv4, but a machine may lack it. */
+  private static DatagramSocket create(Vertx vertx) {
+    try {
+      return vertx.createDatagramSocket(new DatagramSocketOptions().setIpV6(true));
+    } catch (UnsupportedOperationException withoutIpV6) {
+      return vertx.createDatagramSocket();
+    }
   }
 }
