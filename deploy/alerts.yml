@@ -17,6 +17,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           runbook: "docs/operate/operations.md#a-node-is-down"
+      # A pending pod has no address, so it is no target. With several clusters, repeat this rule for each job.
+      - alert: TorcNoTargets
+        expr: absent(up{job=~"torc.*"})
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus finds no node of the cluster. In Kubernetes, all pods may be pending"
+          runbook: "docs/operate/operations.md#a-node-is-down"
       - alert: TorcNodeDown
         expr: torc_ring_alive < torc_ring_nodes
         for: 1m

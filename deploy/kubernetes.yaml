@@ -111,7 +111,7 @@ spec:
     spec:
       # Kubernetes would describe these services in variables that begin with TORC_.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 604890
+      terminationGracePeriodSeconds: 43290
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -180,7 +180,7 @@ spec:
                     read -rt 10 _ code _ <&3 && ((code == 200))
                 } 3<>/dev/tcp/127.0.0.1/8001
                 doubts=0
-                until ((SECONDS >= 604800)) || answer=$(torc ok-to-stop "$TORC_NAME"); do
+                until ((SECONDS >= 43200)) || answer=$(torc ok-to-stop "$TORC_NAME"); do
                   if [[ $answer == *'replicas; '* ]] && is_ready 2>/dev/null && a_pod_stays >/dev/null; then
                     doubts=0
                   elif ((++doubts == 3)); then

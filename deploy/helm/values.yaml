@@ -21,7 +21,8 @@ settings: {}
 dnsCacheSeconds: 30
 
 # How long a deleted pod keeps serving at most, while another node is down and its stop would take a majority.
-stopWaitSeconds: 604800
+# Keep it well below the terminationGracePeriod of a Karpenter NodePool: docs/start/install.md.
+stopWaitSeconds: 43200
 
 resources:
   requests: {cpu: "1", memory: 1536Mi}

@@ -8,7 +8,7 @@
 {{- define "torc.secret" }}{{ .Values.secret | default .Release.Name }}{{ end }}
 
 {{/* helm upgrade --reuse-values gives no value that the installed chart lacked. The function default would replace 0. */}}
-{{- define "torc.stopWait" }}{{ ternary .Values.stopWaitSeconds 604800 (hasKey .Values "stopWaitSeconds") | int }}{{ end }}
+{{- define "torc.stopWait" }}{{ ternary .Values.stopWaitSeconds 43200 (hasKey .Values "stopWaitSeconds") | int }}{{ end }}
 
 {{/* The options of a command that asks the node of its own pod. */}}
 {{- define "torc.tls" }}

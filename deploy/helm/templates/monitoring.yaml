@@ -32,5 +32,7 @@ metadata:
   name: {{ .Release.Name }}
   labels: {{ $labels }}
 spec:
-  {{- .Files.Get "alerts.yml" | fromYaml | toYaml | nindent 2 }}
+  {{- /* The pods of another release must not hide that this one has none. */}}
+  {{- $own := printf `absent(up{job="torc/%s/%s"})` .Release.Namespace .Release.Name }}
+  {{- .Files.Get "alerts.yml" | replace `absent(up{job=~"torc.*"})` $own | fromYaml | toYaml | nindent 2 }}
 {{- end }}

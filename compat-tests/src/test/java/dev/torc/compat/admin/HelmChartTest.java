@@ -94,8 +94,6 @@ class HelmChartTest {
   @Tag("long")
   void aDeletedPodKeepsServingWhileItsStopWouldTakeTheMajority() {
     var chart = Manifests.of();
-    assertThat((int) chart.at("StatefulSet torc/spec/template/spec/terminationGracePeriodSeconds"))
-        .isGreaterThan(86_400);
     assertThat(chart.at("Service torc-ready/spec").toString()).contains("clusterIP=None").doesNotContain("publish");
     try (var cluster = Cluster.start("pre-stop", 3, Cluster.HASTE); var socket = cluster.connect(2)) {
       Eventually.that("all are fit", PATIENCE, () -> "OK".equals(socket.call("KV.TOPOLOGY", "CANSTOP", "n3")));
@@ -144,6 +142,19 @@ class HelmChartTest {
     assertThat(ended.text()).matches("(pause\n)*");
     assertThat(ended.exit()).isZero();
     return ended.lines().size();
+  }
+
+  /** Karpenter ignores the budget once a machine has only the pod's grace period left. A day is a common period. */
+  @Test
+  void theGracePeriodOutlastsANightButLeavesHoursOfADayToTheDisruptionBudget() {
+    assertThat((int) Manifests.of().at("StatefulSet torc/spec/template/spec/terminationGracePeriodSeconds"))
+        .isBetween(12 * 3_600, 13 * 3_600);
+  }
+
+  @Test
+  void eachReleaseHasAnAlertForTheAbsenceOfItsOwnPods() {
+    assertThat(Manifests.of("monitoring.enabled=true").at("PrometheusRule torc/spec/groups").toString())
+        .containsPattern("absent\\(up\\{job=\"torc/[\\w-]+/torc\"}\\)");
   }
 
   /** The values of an older chart lack the key, as null does. */
