@@ -46,6 +46,7 @@ final class DryRun implements KeySink {
     long megabytes = sums.values().stream().mapToLong(Sums::diskBytes).sum() / 1_000_000 + 1;
     report.say("Libraries: %,d. Keys that do not fit: %,d.", libraries.size(), report.problems());
     report.say("Each replica of this data needs about %,d MB on disk, before compression.", megabytes);
+    source.leftBehind().forEach(report::warn);
     long keys = cluster.keys();
     if (keys > 0) {
       report.say("The cluster has %,d keys. Those with the same names are replaced only with --replace.", keys);

@@ -115,10 +115,9 @@ final class ImportRun {
       report.end("Another process finishes the import. Start the applications when that one has ended.");
       return;
     }
-    boolean hasFollowed = mode == Mode.FINISH && state.get(SCANS).isEmpty();
     warnOfOtherKeys();
     complete(keepsOthers ? report::warn : line -> report.problem(line + ". --keep-others accepts them"));
-    if (hasFollowed) {
+    if (mode == Mode.FINISH) {
       report.end("All commands are applied, and the imported keys expire at their times.");
       report.end("The cluster has all writes of the source%s. Applications may use it now.",
           report.problems() > 0 ? ", except those above" : "");
@@ -134,10 +133,14 @@ final class ImportRun {
     checkRoom(follows);
     identity.ofServer(source, links, follows);
     try {
-      if (mode == Mode.SCAN || !state.get(SCANS).isEmpty() || !fetch(links, follows)) {
-        scan(shards, follows);
+      if (mode == Mode.SCAN) {
+        scan(shards);
         return true;
+      } else if (!state.get(SCANS).isEmpty()) {
+        throw new TransferException("the unfinished import in " + state.directory() + " is a scan. Continue it with"
+            + " --scan, or remove the directory");
       }
+      fetch(links, follows);
       if (isAt("")) {
         var snapshots = check(links.stream().map(link -> SourceFiles.of(link.snapshot())).toList());
         load(snapshots, follows);
@@ -186,16 +189,17 @@ final class ImportRun {
 
   // ---- the keys
 
-  /** False if the source forbids replication. */
-  private boolean fetch(List<ReplicaLink> links, boolean follows) {
+  /** A refusal comes before the first write, so no progress is left. */
+  private void fetch(List<ReplicaLink> links, boolean follows) {
     var bytes = report.begin("receiving the snapshot", "bytes", -1);
     var refusal = each(links.size(), i -> links.get(i).open(follows, bytes)).stream().flatMap(Optional::stream)
         .findFirst();
-    refusal.ifPresent(error -> {
+    if (refusal.isPresent()) {
       links.forEach(ReplicaLink::close);
-      report.warn("the source refuses replication, so it is read with SCAN: " + error);
-    });
-    return refusal.isEmpty();
+      state.discard();
+      throw new TransferException("the source refuses replication (" + refusal.get().strip() + "). Allow PSYNC, or"
+          + " stop its writers and import with --scan, which is no snapshot and cannot follow");
+    }
   }
 
   private List<FileSource> check(List<SourceFiles> files) {
@@ -215,19 +219,14 @@ final class ImportRun {
             context.selection(), new FilePlaces(loader, elements)));
   }
 
-  private void scan(List<RedisSource.Shard> shards, boolean shouldFollow) {
+  private void scan(List<RedisSource.Shard> shards) {
     state.put(SCANS, true);
     var scans = shards.stream().map(shard -> new SourceScan(shard, cluster.maxBytes(), context.selection())).toList();
     var keys = report.begin("importing", "keys", scans.stream().mapToLong(SourceScan::keys).sum());
     loadEach(scans.size(), false, new KeyLoader.Counts(keys, false),
         (loader, i) -> scans.get(i).run(loader.savedPlace(), loader, keys, loader::onPlace));
-    var missed = "a scan misses each write and deletion that follows its read of the key, and may miss new keys."
-        + " Stop the writers, import again with --replace, and compare with --verify";
-    if (shouldFollow) {
-      report.problem("the source cannot be followed: " + missed);
-    } else {
-      report.warn(missed);
-    }
+    report.warn("a scan misses each write and deletion that follows its read of the key, and may miss new keys."
+        + " Stop the writers, import again with --replace, and compare with --verify");
   }
 
   private void loadEach(int shards, boolean hasCommands, KeyLoader.Counts counts, ObjIntConsumer<KeyLoader> read) {

@@ -127,6 +127,24 @@ class TransferTest {
     assertThat(call(copy.port(), "GET", key)).isEqualTo("kept");
   }
 
+  /** The user default of the backup has a retired password, and may read nothing. */
+  @Test
+  @Tag("long")
+  void accessToATargetIsEnoughToExportAndImportItsBackup() throws IOException {
+    var target = Files.createDirectory(directory.resolve("target"));
+    try (var old = Cluster.start("transfer-retired", 1); var torc = old.connect(0)) {
+      assertThat(ask(torc, "SET cart milk; ACL SETUSER default resetpass >retired -@read -@keyspace"))
+          .containsOnly("OK");
+      assertSucceeds(Torc.run("backup", "night", "--to", "" + target, "--port", "" + old.port(0), "--pass", "retired"));
+      assertThat(ask(torc, "ACL SETUSER default nopass +@all")).containsOnly("OK");
+    }
+    assertSucceeds(run("export", directory.resolve("dump.rdb"), target, "--backup", "night"));
+    assertThat(directory.toFile().list()).containsExactlyInAnyOrder("dump.rdb", "target");
+    assertThat(call(exportedCopy().port(), "GET", "cart")).isEqualTo("milk");
+    assertSucceeds(run("import", target));
+    assertThat(call(cluster.port(0), "GET", "cart")).isEqualTo("milk");
+  }
+
   @Test
   @Tag("long")
   void eachKeyThatIsNotImportedIsNamed() {
@@ -195,7 +213,7 @@ class TransferTest {
 
   @Test
   @Tag("long")
-  void aServerWithTlsThatForbidsReplicationIsScanned() {
+  void aServerWithTlsThatForbidsReplicationIsScannedOnlyOnRequest() {
     var certificates = directory.resolve("tls");
     assertSucceeds(Torc.run("certificates", "--out", certificates.toString(), "127.0.0.1"));
     int port = Ports.base(1);
@@ -206,9 +224,11 @@ class TransferTest {
     call(source.port(), "ACL", "SETUSER", "mover", "on", ">p@ss/word", "~*", "+@all", "-psync", "-sync", "-replconf");
     var address = "rediss://mover:p%40ss%2Fword@127.0.0.1:" + port;
     assertThat(run("import", address).err()).contains("--source-cacert").doesNotContain("word");
-    var scanned = run("import", address, "--follow", "--source-cacert", certificates.resolve("ca.pem"));
-    assertThat(scanned.exit()).as(scanned.text()).isEqualTo(2);
-    assertThat(scanned.err()).contains("refuses replication", "a scan misses");
+    assertFails(run("import", address, "--follow", "--source-cacert", certificates.resolve("ca.pem")), "with --scan");
+    assertThat(call(cluster.port(0), "DBSIZE")).isEqualTo(0L);
+    var scanned = run("import", address, "--scan", "--source-cacert", certificates.resolve("ca.pem"));
+    assertSucceeds(scanned);
+    assertThat(scanned.err()).contains("a scan misses");
     assertExportEquals(source);
   }
 

@@ -33,8 +33,8 @@ public final class KeyScanner {
   private final Path scratch;
   /** Redis before 7.0 gives only the time that a key has left. */
   private final boolean hasExpiryTimes;
-  /** Whether the server is Torc; null before the first read. */
-  private Boolean hasSparseStrings;
+  /** Null before the first read. */
+  private Boolean isTorc;
 
   /** @param maxBytes a key with a longer string is unfit */
   public KeyScanner(KeyServer server, int maxBytes) {
@@ -52,7 +52,13 @@ public final class KeyScanner {
   /** A server without functions has none. */
   public List<Bytes> libraries() {
     var dump = server.askOne(0, "FUNCTION", "DUMP");
-    return Answers.isError(dump, "ERR unknown") ? List.of() : DumpPayload.readLibraries(Answers.bytes(dump), maxBytes);
+    try {
+      return Answers.isError(dump, "ERR unknown")
+          ? List.of()
+          : DumpPayload.readLibraries(Answers.bytes(dump), maxBytes);
+    } catch (IllegalArgumentException unreadable) {
+      throw new TransferException("the reply to FUNCTION DUMP cannot be read: " + unreadable.getMessage(), unreadable);
+    }
   }
 
   /** @param pages gets the names of each page, and the cursor behind it */
@@ -88,13 +94,13 @@ public final class KeyScanner {
 
   /** The zeros of a sparse string take no memory, but its dump has them. */
   private List<List<Bytes>> sizeQuestions(int database, List<Bytes> names) {
-    if (hasSparseStrings == null) {
-      hasSparseStrings = !Answers.isError(server.askOne(0, "KV.LRANGE", "key", "", "", 0), "ERR");
+    if (isTorc == null) {
+      isTorc = !Answers.isError(server.askOne(0, "KV.LRANGE", "key", "", "", 0), "ERR");
     }
     var types = server.ask(database,
-        hasSparseStrings ? names.stream().map(it -> words("TYPE", it)).toList() : List.of());
+        isTorc ? names.stream().map(it -> words("TYPE", it)).toList() : List.of());
     return IntStream.range(0, names.size())
-        .mapToObj(i -> hasSparseStrings && types.get(i).equals(RespValue.simple("string"))
+        .mapToObj(i -> isTorc && types.get(i).equals(RespValue.simple("string"))
             ? words("STRLEN", names.get(i))
             : words("MEMORY", "USAGE", names.get(i)))
         .toList();
@@ -115,7 +121,7 @@ public final class KeyScanner {
 
   private void readInPages(int database, Bytes name, long bytes, KeySink sink) {
     head(database, name, server.ask(database, List.of(expiryQuestion(name))).getFirst())
-        .ifPresent(head -> new PageReader(server, head, maxBytes, sink, scratch).read(bytes));
+        .ifPresent(head -> new PageReader(server, head, maxBytes, sink, scratch, isTorc).read(bytes));
   }
 
   /** The command whose reply {@link #head} takes. */

@@ -45,6 +45,8 @@ final class PageReader {
   private final KeySink sink;
   private final PartCutter parts;
   private final Path scratch;
+  /** False once the server is known to have no members that expire. */
+  private boolean mayExpireMembers;
   /** The number of elements in a page. */
   private long page;
 
@@ -57,7 +59,8 @@ final class PageReader {
     }
   }
 
-  PageReader(KeyServer server, DumpedPart.Head head, int maxBytes, KeySink sink, Path scratch) {
+  PageReader(KeyServer server, DumpedPart.Head head, int maxBytes, KeySink sink, Path scratch, boolean isTorc) {
+    this.mayExpireMembers = !isTorc;
     this.scratch = scratch;
     this.server = server;
     this.head = head;
@@ -199,13 +202,27 @@ final class PageReader {
       cursor = Answers.text(reply.getFirst());
       var strings = Answers.items(reply.getLast()).stream().map(this::string).toList();
       switch (type) {
-        case SET -> strings.forEach(member -> parts.add(type, new DumpedElement(member, Bytes.EMPTY)));
+        case SET -> addMembers(strings);
         case HASH -> addFields(strings);
         default -> IntStream.range(0, strings.size() / 2).forEach(i -> parts.add(type, new DumpedElement(
             strings.get(2 * i), StoredScore.of(Scores.parse(strings.get(2 * i + 1)).orElseThrow()))));
       }
     } while (!cursor.equals(KeyScanner.START));
     parts.end();
+  }
+
+  /** A server that lacks SPTTL has no members that expire. */
+  private void addMembers(List<Bytes> members) {
+    if (mayExpireMembers && !members.isEmpty()) {
+      var reply = ask(
+          Stream.concat(Stream.of("SPTTL", head.name(), "MEMBERS", members.size()), members.stream()).toArray());
+      mayExpireMembers = !Answers.isError(reply, "ERR unknown");
+      // A member that is gone may have expired just now.
+      if (mayExpireMembers && Answers.items(reply).stream().anyMatch(left -> Answers.number(left) != -1)) {
+        throw new Unfit("members of the set expire or have just been removed. Torc has no expiries of members");
+      }
+    }
+    members.forEach(member -> parts.add(ValueType.SET, new DumpedElement(member, Bytes.EMPTY)));
   }
 
   /** A server that lacks HPEXPIRETIME has no fields that expire. */

@@ -36,7 +36,11 @@ public final class TestAuthority {
   }
 
   public void replace(String name, Use use) throws GeneralSecurityException, IOException {
-    var issued = authority.issue(name, List.of("localhost", "127.0.0.1", "::1"), use, DAY);
+    replace(name, List.of("localhost", "127.0.0.1", "::1"), use);
+  }
+
+  public void replace(String name, List<String> hosts, Use use) throws GeneralSecurityException, IOException {
+    var issued = authority.issue(name, hosts, use, DAY);
     Files.writeString(directory.resolve(name + ".pem"), issued.certificate());
     Files.writeString(directory.resolve(name + "-key.pem"), issued.key());
   }

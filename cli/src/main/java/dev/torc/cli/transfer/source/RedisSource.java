@@ -29,9 +29,11 @@ import javax.net.ssl.SSLSocketFactory;
  * A Redis server, or the Redis Cluster of which it is a node.
  *
  * @param login the words behind AUTH; empty for none
- * @param checksName whether the certificate must name the host
+ * @param givenHost as the user has named it. A certificate must name this host or the server's own, because a service
+ *   may have one certificate for all nodes. Empty if names are not checked
  */
-public record RedisSource(String host, int port, List<String> login, Optional<SSLSocketFactory> tls, boolean checksName)
+public record RedisSource(String host, int port, List<String> login, Optional<SSLSocketFactory> tls,
+    Optional<String> givenHost)
     implements
       KeySource {
   static final String FORM = "redis[s]://[user:password@]host[:port][/database]";
@@ -69,12 +71,14 @@ public record RedisSource(String host, int port, List<String> login, Optional<SS
 
   /** A node of a Redis Cluster. Its id is empty if the user has given the address. */
   record Node(RedisSource address, String id) {
-    /** A user without the right to ask for the id must trust the address. */
+    /** The address must be trusted if the server lacks the command for its id, or the user lacks the right. */
     private SourceSocket connect() throws IOException {
       var socket = new SourceSocket(address);
       try {
         var found = socket.call("CLUSTER", "MYID");
-        if (!id.isEmpty() && !found.equals(RespValue.bulk(id)) && !Answers.isError(found, "NOPERM")) {
+        boolean isRefused = Answers.isError(found, "NOPERM") || Answers.isError(found, "ERR")
+            && !Answers.isError(found, "ERR This instance has cluster support disabled");
+        if (!id.isEmpty() && !found.equals(RespValue.bulk(id)) && !isRefused) {
           throw new IOException("the server at " + address + " is not the node " + id);
         }
         return socket;
@@ -106,8 +110,8 @@ public record RedisSource(String host, int port, List<String> login, Optional<SS
       var tls = url.group(1).isEmpty()
           ? Optional.<SSLSocketFactory>empty()
           : Optional.of(ClientTls.sockets(authorities, certificate, key));
-      return new RedisSource(url.group(4) == null ? url.group(5) : url.group(4), port, login, tls,
-          authorities.isEmpty());
+      var host = url.group(4) == null ? url.group(5) : url.group(4);
+      return new RedisSource(host, port, login, tls, authorities.isEmpty() ? Optional.of(host) : Optional.empty());
     } catch (IllegalArgumentException invalid) {
       throw new TransferException(invalid.getMessage(), invalid);
     }
@@ -171,13 +175,18 @@ public record RedisSource(String host, int port, List<String> login, Optional<SS
     var node = Answers.items(described);
     var name = node.getFirst().equals(RespValue.NIL) ? "" : Answers.text(node.getFirst());
     return new Node(
-        new RedisSource(name.isEmpty() ? host : name, (int) Answers.number(node.get(1)), login, tls, checksName),
+        new RedisSource(name.isEmpty() ? host : name, (int) Answers.number(node.get(1)), login, tls, givenHost),
         node.size() > 2 ? Answers.text(node.get(2)) : "");
   }
 
   @Override
   public boolean hasCommands(int maxBytes, TransferReport report) {
     return false;
+  }
+
+  @Override
+  public List<String> leftBehind() {
+    return SourceSetup.describe(shards());
   }
 
   @Override

@@ -1,13 +1,13 @@
 package dev.torc.cli.transfer.source;
 
 import dev.torc.cli.transfer.context.KeySelection;
-import dev.torc.cluster.key.Key;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.TransferException;
+import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,11 +18,13 @@ import java.util.stream.IntStream;
 /** Reads one shard of a source with SCAN. */
 public final class SourceScan {
   private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=(\\d+)");
+  /** A proxy may accept each SELECT. */
+  private static final int MAX_DATABASES = 1_024;
 
   private final KeyServer server;
   private final KeyScanner scanner;
   private final KeySelection selection;
-  /** The number of keys in each database that has any. */
+  /** The number of keys in each database that may have any. */
   private final Map<Integer, Long> sizes = new TreeMap<>();
   /** A cursor is valid only until the server restarts. */
   private final String runId;
@@ -36,10 +38,29 @@ public final class SourceScan {
     if (Answers.infoField(info, "torc_version").isEmpty()) {
       DATABASE.matcher(Answers.text(info)).results()
           .forEach(it -> sizes.put(Integer.parseInt(it.group(1)), Long.parseLong(it.group(2))));
-    } else {
-      IntStream.range(0, Key.DATABASES).forEach(it -> sizes.put(it, Answers.number(server.askOne(it, "DBSIZE"))));
+    }
+    if (sizes.isEmpty()) {
+      IntStream.range(0, databases(shard)).forEach(
+          it -> sizes.put(it, server.askOne(it, "DBSIZE") instanceof RespValue.Int size ? size.value() : 0L));
     }
     sizes.keySet().removeIf(database -> !selection.includes(database));
+  }
+
+  /** For a server whose INFO lists no databases. It need not be empty. */
+  private static int databases(RedisSource.Shard shard) {
+    try (var socket = shard.connect()) {
+      for (int count = 1; count < MAX_DATABASES; count++) {
+        var reply = socket.call("SELECT", count);
+        if (Answers.isError(reply, "ERR")) {
+          return count;
+        } else if (reply instanceof RespValue.Error error) {
+          throw new TransferException("the databases of " + shard + " cannot be found: " + error.text());
+        }
+      }
+      return MAX_DATABASES;
+    } catch (IOException failed) {
+      throw new TransferException("no answer from " + shard + ": " + SourceSocket.reason(failed), failed);
+    }
   }
 
   private static String runId(RespValue info) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.SSLSocket;
 
 /**
@@ -53,6 +54,15 @@ public final class SourceSocket implements AutoCloseable {
   }
 
   private static Socket connect(RedisSource server) throws IOException {
+    try {
+      return connect(server, server.host());
+    } catch (SSLHandshakeException refused) {
+      return connect(server, server.givenHost().filter(it -> !it.equals(server.host())).orElseThrow(() -> refused));
+    }
+  }
+
+  /** @param name that the certificate must have */
+  private static Socket connect(RedisSource server, String name) throws IOException {
     var plain = new Socket();
     try {
       plain.connect(new InetSocketAddress(server.host(), server.port()), CONNECT_MILLIS);
@@ -61,9 +71,9 @@ public final class SourceSocket implements AutoCloseable {
       if (server.tls().isEmpty()) {
         return plain;
       }
-      var secure = (SSLSocket) server.tls().get().createSocket(plain, server.host(), server.port(), true);
+      var secure = (SSLSocket) server.tls().get().createSocket(plain, name, server.port(), true);
       var parameters = secure.getSSLParameters();
-      parameters.setEndpointIdentificationAlgorithm(server.checksName() ? "HTTPS" : null);
+      parameters.setEndpointIdentificationAlgorithm(server.givenHost().isPresent() ? "HTTPS" : null);
       secure.setSSLParameters(parameters);
       secure.startHandshake();
       return secure;
