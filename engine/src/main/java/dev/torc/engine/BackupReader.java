@@ -21,6 +21,7 @@ import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
@@ -34,7 +35,24 @@ import org.rocksdb.RocksDBException;
  * that this takes does not depend on their size.
  */
 public final class BackupReader implements AutoCloseable {
+  /** The order of {@link #readBySlot}, for keys as on disk. */
+  public static final Comparator<byte[]> BY_SLOT = Comparator.<byte[]>comparingInt(key -> DiskKey.slot(key, 0))
+      .thenComparing(Arrays::compareUnsigned);
   private static final byte[] NOTHING = {};
+
+  /** The keys of a table that a cursor passes. */
+  private enum Part {
+    ALL,
+    DATABASE_ZERO,
+    /** Elements are among these. */
+    OTHERS;
+
+    private byte[] start(byte[] prefix) {
+      var start = Arrays.copyOf(prefix, prefix.length + (this == OTHERS ? 1 : 0));
+      Arrays.fill(start, prefix.length, start.length, Byte.MIN_VALUE);
+      return start;
+    }
+  }
 
   private final List<Copy> copies = new ArrayList<>();
 
@@ -112,23 +130,29 @@ public final class BackupReader implements AutoCloseable {
    * @param isReplica whether the acceptor state of this node counts for the key
    */
   public void read(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor) {
-    read(isReplica, visitor, false);
+    read(isReplica, visitor, false, List.of(Part.ALL));
+  }
+
+  /** As {@link #read}, but all keys and elements of a slot follow each other. No acceptor state counts. */
+  public void readBySlot(BiConsumer<Key, KeyCopies> visitor) {
+    read((node, key) -> false, visitor, false, List.of(Part.DATABASE_ZERO, Part.OTHERS));
   }
 
   /** As {@link #read}, but passes only acceptors' states, and only keys that have one. */
   public void readAcceptors(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor) {
-    read(isReplica, visitor, true);
+    read(isReplica, visitor, true, List.of(Part.ALL));
   }
 
-  private void read(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor, boolean acceptorsOnly) {
+  private void read(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor, boolean acceptorsOnly,
+      List<Part> parts) {
     var opened = new ArrayList<Cursor>();
     try {
       for (var copy : copies) {
-        opened.add(new Cursor(copy, Table.ACCEPTORS, NOTHING));
-        if (!acceptorsOnly) {
-          opened.add(new Cursor(copy, Table.RECORDS, NOTHING));
-          for (var owner : copy.hintOwners) {
-            opened.add(new Cursor(copy, Table.HINTS, HintKey.of(owner)));
+        for (var part : parts) {
+          opened.add(new Cursor(copy, Table.ACCEPTORS, NOTHING, part));
+          if (!acceptorsOnly) {
+            opened.add(new Cursor(copy, Table.RECORDS, NOTHING, part));
+            copy.hintOwners.forEach(owner -> opened.add(new Cursor(copy, Table.HINTS, HintKey.of(owner), part)));
           }
         }
       }
@@ -176,11 +200,13 @@ public final class BackupReader implements AutoCloseable {
     private final Table table;
     /** The bytes before the {@link DiskKey}. */
     private final byte[] prefix;
+    private final Part part;
     private final Journal.Values values;
     private final TableCursor entries;
     private byte[] key;
 
-    private Cursor(Copy copy, Table table, byte[] prefix) {
+    private Cursor(Copy copy, Table table, byte[] prefix, Part part) {
+      this.part = part;
       this.copy = copy;
       this.table = table;
       this.prefix = prefix;
@@ -199,7 +225,7 @@ public final class BackupReader implements AutoCloseable {
     private boolean move(boolean toFirst) {
       try {
         if (toFirst) {
-          entries.seek(prefix);
+          entries.seek(part.start(prefix));
         } else {
           entries.next();
         }
@@ -207,7 +233,8 @@ public final class BackupReader implements AutoCloseable {
         throw unreadable(copy.backup, damaged);
       }
       var entry = entries.isValid() ? entries.key() : null;
-      boolean isWithin = entry != null && MetaKey.startsWith(entry, prefix);
+      boolean isWithin = entry != null && MetaKey.startsWith(entry, prefix)
+          && (part != Part.DATABASE_ZERO || !DiskKey.isOutside(entry, prefix.length));
       key = isWithin ? Arrays.copyOfRange(entry, prefix.length, entry.length) : null;
       return isWithin;
     }
@@ -231,7 +258,7 @@ public final class BackupReader implements AutoCloseable {
 
     @Override
     public int compareTo(Cursor other) {
-      return Arrays.compareUnsigned(key, other.key);
+      return part == Part.ALL ? Arrays.compareUnsigned(key, other.key) : BY_SLOT.compare(key, other.key);
     }
   }
 

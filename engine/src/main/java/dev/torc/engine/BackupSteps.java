@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +48,8 @@ public final class BackupSteps {
   public static final int PREPARED_MILLIS = BackupHolds.MAX_MILLIS;
   /** The directory of a copy while it is uploaded. */
   public static final String UPLOAD = ".upload";
+  /** The beginning of the directories that exist while a snapshot is read. */
+  public static final String SNAPSHOT = ".snapshot-";
 
   private static final long LOCKS_MILLIS = PREPARED_MILLIS / 2;
   /** A preparation ends after this wait, because its leader has a timeout. The next attempt waits again. */
@@ -274,14 +277,25 @@ public final class BackupSteps {
     return SlotSet.where(slot -> !database.book().wholeness(slot).hasForgotten());
   }
 
-  /** @param isUnfinished whether the upload has ended between {@link #prepare} and {@link #finish} */
-  public synchronized void discardUpload(boolean isUnfinished) {
+  /** Of a copy. */
+  public Path directory(String name) {
+    return backups.resolve(name);
+  }
+
+  /** Deletes what an earlier process has left of uploads and snapshots. */
+  public void discardTemporary() {
+    Stream.ofNullable(backups.toFile().list()).flatMap(Stream::of)
+        .filter(name -> name.equals(UPLOAD) || name.startsWith(SNAPSHOT)).forEach(name -> discard(name, false));
+  }
+
+  /** @param isUnfinished whether its backup has ended between {@link #prepare} and {@link #finish} */
+  public synchronized void discard(String directory, boolean isUnfinished) {
     try {
       if (isUnfinished) {
         release();
         discard();
       }
-      DirectoryTree.delete(backups.resolve(UPLOAD));
+      DirectoryTree.delete(backups.resolve(directory));
     } catch (IOException | EngineException failed) {
       LOG.warn("the copy in {} cannot be deleted: {}", backups, failed.toString());
     }

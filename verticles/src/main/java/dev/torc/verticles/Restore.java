@@ -29,6 +29,7 @@ import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.backup.BackupArchive;
+import dev.torc.verticles.backup.NewNode;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.ClusterKey.Stage;
@@ -157,7 +158,8 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
         var plan = plan(reader, former, policies);
         for (var member : plan.members.stream().filter(it -> isWritten.test(addressOf(it))).toList()) {
           NodeIdentity.ofDirectory(unfinished.resolve(member.name()), member.id()::value);
-          made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size(), plan.counts));
+          made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size(), plan.counts,
+              TorcNode::onBroken));
         }
         fill(reader, former, plan, made);
         var key = ClusterKey.none(Optional.empty());

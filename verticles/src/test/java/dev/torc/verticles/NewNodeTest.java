@@ -14,6 +14,7 @@ import dev.torc.engine.HeldWrites;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.database.Database;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.backup.NewNode;
 import dev.torc.verticles.config.Seed;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,7 +35,7 @@ class NewNodeTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     node = new NewNode(Restore.founders(List.of(Seed.parse("127.0.0.1:7001")), "secret", 0).getFirst(), directory,
-        64 << 20, ReplicaCounts.of(PolicyTable.EMPTY));
+        64 << 20, ReplicaCounts.of(PolicyTable.EMPTY), TorcNode::onBroken);
   }
 
   @AfterEach

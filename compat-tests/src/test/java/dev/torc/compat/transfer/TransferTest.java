@@ -93,6 +93,46 @@ class TransferTest {
     assertThat(call(cluster.port(0), "SYNC").toString()).contains("no replication stream");
   }
 
+  /** Each transaction moves an amount between two accounts, and a job between two queues. */
+  @Test
+  void aFileOfABusyClusterHasOnlyWholeTransactions() {
+    call(cluster.port(0), "EVAL", "for i = 1, 500 do redis.call('SET', 'account:' .. i, 10)"
+        + " redis.call('RPUSH', 'queue:' .. i % 20, i) end", "0");
+    var isOver = new AtomicBoolean();
+    var writer = CompletableFuture.supplyAsync(() -> transferUntil(isOver), Thread::startVirtualThread);
+    try {
+      assertSucceeds(Program.run("redis-cli", "-p", "" + cluster.port(1), "--rdb", directory + "/fetched.rdb"));
+      assertSucceeds(run("export", directory.resolve("exported.rdb")));
+    } finally {
+      isOver.set(true);
+    }
+    assertThat(writer.join()).isGreaterThan(10);
+    for (var file : List.of("fetched.rdb", "exported.rdb")) {
+      var copy = keep(RedisServer.start(with(OPEN, "--dir", directory.toString(), "--dbfilename", file)));
+      assertThat(call(copy.port(), "EVAL", """
+          local sum, jobs = 0, 0
+          for i = 1, 500 do
+            sum = sum + redis.call('GET', 'account:' .. i)
+            jobs = jobs + redis.call('LLEN', 'queue:' .. i - 1)
+          end
+          return {sum, jobs}""", "0")).as(file).isEqualTo(List.of(5_000L, 500L));
+    }
+  }
+
+  /** Returns the number of transactions. */
+  private static int transferUntil(AtomicBoolean isOver) {
+    var random = new SplittableRandom(1);
+    int count = 0;
+    try (var torc = cluster.connect(0)) {
+      for (; !isOver.get(); count++) {
+        assertThat(ask(torc, "MULTI; DECR account:%d; INCR account:%d; RPOPLPUSH queue:%d queue:%d; EXEC"
+            .formatted(random.nextInt(1, 501), random.nextInt(1, 501), random.nextInt(20), random.nextInt(20)))
+            .getLast()).isInstanceOf(List.class);
+      }
+    }
+    return count;
+  }
+
   @Test
   @Tag("long")
   void aSnapshotOfValkeyReturnsFromABackupToRedis8() {

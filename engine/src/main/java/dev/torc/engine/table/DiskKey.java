@@ -63,7 +63,7 @@ public final class DiskKey {
   }
 
   /** Whether the key is outside database 0. */
-  static boolean isOutside(byte[] disk, int from) {
+  public static boolean isOutside(byte[] disk, int from) {
     return disk[from] < 0;
   }
 

@@ -11,6 +11,7 @@ import java.util.Optional;
 /**
  * What the node that leads a backup asks of all nodes, again and again.
  *
+ * @param target empty for a {@link ClusterSnapshot}. From format 7 on
  * @param lease an object that the leader has written. A node that does not find it has another target
  * @param attempt counts from 0. From format 7 on
  * @param holdMillis the longest time of its hold; 0 if a node may have format 6
@@ -50,6 +51,8 @@ record BackupOrder(String id, String name, String target, String lease, BackupRo
           copy.map(BackupManifest.Copy::json).orElse(null)).put("attempt", attempt).put("late", isLate).encode());
     }
   }
+
+  boolean isOfSnapshot() { return target.isEmpty(); }
 
   static BackupOrder of(Bytes encoded) {
     var json = new JsonObject(encoded.text());

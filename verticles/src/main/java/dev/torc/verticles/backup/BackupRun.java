@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,7 +26,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes one backup of the whole cluster, and applies the retention. */
+/** Leads all nodes through one backup, and applies the retention. For a snapshot, the nodes keep their copies. */
 final class BackupRun {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
   /** The pieces of a run that has failed stay for this time, so that the next one continues it. */
@@ -39,24 +38,22 @@ final class BackupRun {
 
   private final BackupHost host;
   private final Function<BackupOrder, CompletableFuture<Progress>> own;
-  private final BackupArchive archive;
   private final String name;
-  private final String id = UUID.randomUUID().toString();
+  private final String id;
   private final Map<NodeId, Progress> reports = new TreeMap<>();
   private final List<String> lines = new ArrayList<>();
   private final Set<Topology> topologies = new LinkedHashSet<>();
 
   /** @param own passes an order to this node */
-  BackupRun(BackupHost host, Function<BackupOrder, CompletableFuture<Progress>> own, BackupArchive archive,
-      String name) {
+  BackupRun(BackupHost host, Function<BackupOrder, CompletableFuture<Progress>> own, String id, String name) {
     this.host = host;
     this.own = own;
-    this.archive = archive;
+    this.id = id;
     this.name = name;
   }
 
   /** Returns lines for the operator. */
-  List<String> run(boolean isNamed) throws InterruptedException {
+  List<String> upload(BackupArchive archive, boolean isNamed) throws InterruptedException {
     if (name.equals(BackupArchive.LATEST) || archive.find(name).isPresent()) {
       throw new BackupException("the name " + name + " is taken at " + archive + "; choose another one");
     }
@@ -67,25 +64,36 @@ final class BackupRun {
         lease.renew();
       }
       long takenMillis = host.wallMillis();
-      archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, isNamed, enough(lead(lease))), lease);
+      var lacks = checkEnough(lead(archive.toString(), lease.name(), lease::renew), "backup");
+      archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, isNamed, copies(lacks)), lease);
       completeMillis = takenMillis;
     } finally {
       ask(new BackupOrder(id, name, archive.toString(), "", Step.END, 0, 0, completeMillis),
           host.view().get()::isAlive);
-      tidy(completeMillis != 0);
+      tidy(archive, completeMillis != 0);
     }
     lines.add("The backup " + name + " is complete at " + archive + ".");
     return lines;
   }
 
-  private Map<NodeId, String> lead(TargetLease lease) throws InterruptedException {
+  /** Returns the nodes that have a {@link SnapshotCopy}. */
+  Set<NodeId> keepCopies() throws InterruptedException {
+    try {
+      checkEnough(lead("", "", () -> {}), "snapshot");
+      return reports.keySet();
+    } finally {
+      ask(new BackupOrder(id, name, "", "", Step.END, 0, 0, 0), node -> false);
+    }
+  }
+
+  private Map<NodeId, String> lead(String target, String lease, Runnable renewLease) throws InterruptedException {
     var view = host.view().get();
     var members = view.ringMembers().stream().map(Member::id).toList();
     var round = new BackupRound(members, this::covers, nowMillis());
     members.stream().filter(node -> !view.isAlive(node)).forEach(node -> round.onFailure(node, "it is down"));
     for (var step = Step.PREPARE; step != Step.END; step = round.next(nowMillis())) {
       boolean isHeld = step == Step.HOLD || step == Step.TAKE;
-      var order = new BackupOrder(id, name, archive.toString(), lease.name(), step, round.attempt(),
+      var order = new BackupOrder(id, name, target, lease, step, round.attempt(),
           view.format() > Format.SIXTH ? round.holdMillis() : 0, 0);
       long askedMillis = nowMillis();
       for (var answer : ask(order, round::takesPart)) {
@@ -103,7 +111,7 @@ final class BackupRun {
       if (round.next(nowMillis()) == step) {
         Thread.sleep(isHeld ? HELD_POLL_MILLIS : POLL_MILLIS);
         if (!isHeld) {
-          lease.renew();
+          renewLease.run();
         }
       }
     }
@@ -129,14 +137,14 @@ final class BackupRun {
   }
 
   /** Whether the copies of these nodes have each acknowledged write. */
-  private boolean covers(Set<NodeId> nodes) {
+  boolean covers(Set<NodeId> nodes) {
     return !topologies.isEmpty()
         && new FormerCluster(List.copyOf(topologies), ReplicaCounts.of(host.view().get().policies()))
             .slotsInDoubt((node, slot) -> nodes.contains(node) && reports.get(node).whole().contains(slot)) == 0;
   }
 
-  /** A backup that may lack acknowledged writes must not replace a complete one. */
-  private List<BackupManifest.Copy> enough(Map<NodeId, String> failures) {
+  /** A backup that may lack acknowledged writes must not replace a complete one. Returns what is lacking. */
+  private List<String> checkEnough(Map<NodeId, String> failures, String what) {
     var view = host.view().get();
     var byReason = failures.keySet().stream().sorted(Comparator.comparing(view::name))
         .collect(Collectors.groupingBy(failures::get, TreeMap::new,
@@ -145,9 +153,13 @@ final class BackupRun {
     if (!covers(reports.keySet())) {
       var behind = reports.values().stream().filter(it -> !it.whole().equals(SlotSet.ALL))
           .map(it -> view.name(it.node())).sorted().collect(Collectors.joining(", "));
-      throw new BackupException("there is no backup, because it needs half of the replicas of each key; "
+      throw new BackupException("there is no " + what + ", because it needs half of the replicas of each key; "
           + (lacks.isEmpty() ? "nodes are catching up: " + behind : String.join("; ", lacks)));
     }
+    return lacks;
+  }
+
+  private List<BackupManifest.Copy> copies(List<String> lacks) {
     var copies = reports.values().stream().map(it -> it.copy().orElseThrow())
         .sorted(Comparator.comparing(BackupManifest.Copy::name)).toList();
     copies.forEach(it -> lines
@@ -156,7 +168,7 @@ final class BackupRun {
     return copies;
   }
 
-  private void tidy(boolean isComplete) {
+  private void tidy(BackupArchive archive, boolean isComplete) {
     try {
       if (isComplete) {
         archive.retain(host.cluster(), host.settings().keep(), host.wallMillis());

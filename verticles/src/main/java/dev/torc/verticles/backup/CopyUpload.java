@@ -8,13 +8,16 @@ import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part of this node in one backup. It follows the orders on its own thread, and ends if they stop. */
+/** The part of this node in one backup or snapshot. It follows the orders on its own thread, and ends if they stop. */
 final class CopyUpload implements Runnable {
   private static final Logger LOG = LoggerFactory.getLogger(CopyUpload.class);
   /** The leader may wait two minutes for the target. */
@@ -27,6 +30,8 @@ final class CopyUpload implements Runnable {
 
   private final BackupHost host;
   private final PieceUpload pieces;
+  private final Consumer<Path> snapshots;
+  private final String directoryName;
   private final Member self;
   private volatile Progress progress;
   private volatile boolean isOver;
@@ -40,7 +45,10 @@ final class CopyUpload implements Runnable {
   private volatile long restedMillis;
   private long commands;
 
-  CopyUpload(BackupOrder first, BackupHost host, PieceUpload pieces) {
+  /** @param snapshots gets the copy of a snapshot, which is not uploaded */
+  CopyUpload(BackupOrder first, BackupHost host, PieceUpload pieces, Consumer<Path> snapshots) {
+    this.snapshots = snapshots;
+    this.directoryName = first.isOfSnapshot() ? BackupSteps.SNAPSHOT + UUID.fromString(first.id()) : BackupSteps.UPLOAD;
     this.first = first;
     this.latest = first;
     this.host = host;
@@ -85,37 +93,55 @@ final class CopyUpload implements Runnable {
   @Override
   public void run() {
     Progress last;
-    try (var archive = new BackupArchive(BackupSettings.checkedTarget("the target", first.target()), host.settings())) {
-      last = follow(archive);
+    boolean isKept = false;
+    try {
+      last = first.isOfSnapshot() ? keep() : upload();
+      isKept = first.isOfSnapshot();
     } catch (IOException | RuntimeException failed) {
       LOG.warn("this node has no copy in the backup {}: {}", first.name(), failed.getMessage());
       last = Progress.failed(self.id(), String.valueOf(failed.getMessage()));
     } finally {
-      host.steps().discardUpload(isCopying() && isPrepared);
+      if (!isKept) {
+        host.steps().discard(directoryName, isCopying() && isPrepared);
+      }
       isOver = true;
     }
     report(last);
   }
 
-  private Progress follow(BackupArchive archive) throws IOException {
-    if (archive.target.read(first.lease()).isEmpty()) {
-      throw new BackupException(archive + " is not the same place on all nodes; check its mount");
+  private Progress upload() throws IOException {
+    try (var archive = new BackupArchive(BackupSettings.checkedTarget("the target", first.target()), host.settings())) {
+      if (archive.target.read(first.lease()).isEmpty()) {
+        throw new BackupException(archive + " is not the same place on all nodes; check its mount");
+      }
+      return complete(Optional.of(pieces.upload(copy(), self.id().toString(), self.name(), archive, this::rest)));
     }
-    host.steps().discardUpload(false);
+  }
+
+  private Progress keep() {
+    snapshots.accept(copy());
+    return complete(Optional.empty());
+  }
+
+  private Progress complete(Optional<BackupManifest.Copy> copy) {
+    return new Progress(self.id(), progress.attempt(), Step.END.ordinal(), false, "", progress.whole(), copy);
+  }
+
+  private Path copy() {
+    host.steps().discard(directoryName, false);
     var order = first;
     do {
       order = attempt(order.attempt());
     } while (order.step() == Step.PREPARE);
-    var directory = host.steps().finish(BackupSteps.UPLOAD, first.name(), first.id(), host.policies());
+    var directory = host.steps().finish(directoryName, first.name(), first.id(), host.policies());
     restedMillis = SystemClock.now().steadyMillis();
-    var copy = pieces.upload(directory, self.id().toString(), self.name(), archive, this::rest);
-    return new Progress(self.id(), order.attempt(), Step.END.ordinal(), false, "", progress.whole(), Optional.of(copy));
+    return directory;
   }
 
   /** Returns the order that follows it: to upload the copy, or to prepare another attempt. */
   private BackupOrder attempt(int number) {
     var steps = host.steps();
-    steps.prepare(BackupSteps.UPLOAD);
+    steps.prepare(directoryName);
     isPrepared = true;
     var whole = steps.wholeSlots();
     int holdMillis = advanceTo(Step.HOLD, number, false, whole).holdMillis();

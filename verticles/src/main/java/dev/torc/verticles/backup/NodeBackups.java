@@ -1,21 +1,31 @@
 package dev.torc.verticles.backup;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.cluster.time.Moment;
+import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.config.BackupSettings;
+import dev.torc.verticles.transfer.KeyPages;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +37,10 @@ public final class NodeBackups implements AutoCloseable {
   private static final long TICK_MILLIS = 500;
   private static final long LOOK_MILLIS = 900_000;
   private static final String BUSY = "another backup is being made";
+  /** Each node leads one snapshot at a time. */
+  private static final int MAX_SNAPSHOT_COPIES = 4;
+  private static final int SNAPSHOT_ATTEMPTS = 5;
+  private static final long MAX_SNAPSHOT_PAUSE_MILLIS = 2_000;
 
   private final BackupHost host;
   private final ExecutorService threads = Executors
@@ -42,6 +56,10 @@ public final class NodeBackups implements AutoCloseable {
   private volatile Optional<String> misdating = Optional.empty();
   /** The last one; null before the first. */
   private CopyUpload upload;
+  /** The same for snapshots. One may be taken while a backup is uploaded. */
+  private CopyUpload snapshot;
+  /** By the ids of their snapshots. */
+  private final Map<String, SnapshotCopy> copies = new ConcurrentHashMap<>();
 
   public NodeBackups(BackupHost host) {
     this.host = host;
@@ -49,7 +67,7 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   public void start() {
-    host.steps().discardUpload(false);
+    host.steps().discardTemporary();
     if (!host.settings().target().isEmpty()) {
       threads.execute(this::followSchedule);
     }
@@ -62,7 +80,7 @@ public final class NodeBackups implements AutoCloseable {
 
   /** For the steps of a backup that stays on the nodes. */
   public synchronized BackupHost idleHost() {
-    if (upload != null && upload.isCopying()) {
+    if (isCopying()) {
       throw new BackupException(BUSY);
     }
     return host;
@@ -101,7 +119,19 @@ public final class NodeBackups implements AutoCloseable {
 
   /** It does not block. The reply may come on any thread. */
   public void answer(Bytes order, Consumer<Bytes> reply) {
-    var unused = onOrder(BackupOrder.of(order)).thenApply(Progress::encoded).thenAccept(reply);
+    var unused = answer(order).thenAccept(reply);
+  }
+
+  private CompletableFuture<Bytes> answer(Bytes order) {
+    return SnapshotCopy.Question.of(order).map(this::onQuestion)
+        .orElseGet(() -> onOrder(BackupOrder.of(order)).thenApply(Progress::encoded));
+  }
+
+  private CompletableFuture<Bytes> onQuestion(SnapshotCopy.Question question) {
+    var copy = copies.get(question.snapshot());
+    return copy == null
+        ? CompletableFuture.completedFuture(SnapshotCopy.failed("it was restarted, or the snapshot was read too slowly"))
+        : copy.onQuestion(question.piece());
   }
 
   private synchronized CompletableFuture<Progress> onOrder(BackupOrder order) {
@@ -109,15 +139,35 @@ public final class NodeBackups implements AutoCloseable {
       newestMillis.accumulateAndGet(order.takenMillis(), Math::max);
       trouble = "";
     }
-    if (upload == null || !upload.first.id().equals(order.id())) {
-      if (order.step() != Step.PREPARE || isUploading() || threads.isShutdown()) {
+    var part = order.isOfSnapshot() ? snapshot : upload;
+    if (part == null || !part.first.id().equals(order.id())) {
+      boolean isBusy = isCopying() || (order.isOfSnapshot() ? copies.size() >= MAX_SNAPSHOT_COPIES : isUploading());
+      if (order.step() != Step.PREPARE || isBusy || threads.isShutdown()) {
         return CompletableFuture
-            .completedFuture(Progress.failed(host.view().get().self().id(), isUploading() ? BUSY : "it was restarted"));
+            .completedFuture(Progress.failed(host.view().get().self().id(), isBusy ? BUSY : "it was restarted"));
       }
-      upload = new CopyUpload(order, host, pieces);
-      threads.execute(upload);
+      part = new CopyUpload(order, host, pieces, directory -> serve(order.id(), directory));
+      if (order.isOfSnapshot()) {
+        snapshot = part;
+      } else {
+        upload = part;
+      }
+      threads.execute(part);
     }
-    return upload.onOrder(order);
+    return part.onOrder(order);
+  }
+
+  private void serve(String id, Path directory) {
+    var copy = new SnapshotCopy(directory, host.view().get().members().size());
+    copies.put(id, copy);
+    threads.execute(() -> {
+      copy.run();
+      copies.remove(id);
+    });
+  }
+
+  private synchronized boolean isCopying() {
+    return Stream.of(upload, snapshot).anyMatch(part -> part != null && part.isCopying());
   }
 
   private synchronized boolean isUploading() { return upload != null && !upload.isOver(); }
@@ -143,6 +193,40 @@ public final class NodeBackups implements AutoCloseable {
     return result;
   }
 
+  /**
+   * The keys of a {@link ClusterSnapshot}, which is taken when the pages are read. Each member must have format 7.
+   *
+   * @param partBytes about so much of the snapshot is on this node's disk at a time
+   */
+  public KeyPages snapshot(CommandLimits limits, long partBytes, Predicate<Key> isWanted) {
+    return pages -> {
+      try (var taken = takeSnapshot()) {
+        taken.read(limits, partBytes, isWanted, pages);
+      } catch (InterruptedException interrupted) {
+        throw new BackupException("the node stops", interrupted);
+      }
+    };
+  }
+
+  /** A node fixes one copy at a time, so two leaders may defeat each other. */
+  private ClusterSnapshot takeSnapshot() throws InterruptedException {
+    for (int attempt = 1;; attempt++) {
+      var taken = new ClusterSnapshot(host, this::onOrder, (node, question) -> node.equals(host.view().get().self().id())
+          ? answer(question).thenApply(List::of)
+          : host.peers().apply(node, question));
+      try {
+        taken.take();
+        return taken;
+      } catch (BackupException failed) {
+        taken.close();
+        if (attempt == SNAPSHOT_ATTEMPTS || !failed.getMessage().contains(BUSY)) {
+          throw failed;
+        }
+        Thread.sleep(ThreadLocalRandom.current().nextLong(MAX_SNAPSHOT_PAUSE_MILLIS));
+      }
+    }
+  }
+
   /** Clusters may share a target. */
   private String nameOf(long millis) {
     return Instant.ofEpochSecond(millis / 1_000).toString().replace(":", "") + "-"
@@ -158,7 +242,7 @@ public final class NodeBackups implements AutoCloseable {
       throw new BackupException(BUSY);
     }
     try (var archive = new BackupArchive(address, host.settings())) {
-      var lines = new BackupRun(host, this::onOrder, archive, name).run(isNamed);
+      var lines = new BackupRun(host, this::onOrder, UUID.randomUUID().toString(), name).upload(archive, isNamed);
       lines.forEach(line -> LOG.info("backup: {}", line));
       return String.join("\n", lines);
     } finally {
@@ -202,7 +286,8 @@ public final class NodeBackups implements AutoCloseable {
   /** Without a confirmed time for long, the own clock counts. A backup matters more than its date. */
   private OptionalLong due(long triedMillis, Moment now) {
     var view = host.view().get();
-    return isUploading() || isLeading.get() || !now.isConfirmed() && now.steadyMillis() - startedMillis < LOOK_MILLIS
+    return isUploading() || isCopying() || isLeading.get()
+        || !now.isConfirmed() && now.steadyMillis() - startedMillis < LOOK_MILLIS
         ? OptionalLong.empty()
         : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
             now.wallMillis());

@@ -51,10 +51,8 @@ import dev.torc.verticles.client.server.ServerCommands;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedScanScope;
 import dev.torc.verticles.loop.CoordinatorShell;
-import dev.torc.verticles.loop.NodeMemory;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -80,8 +78,7 @@ public final class CommandRunner implements CommandHandler {
   private final RingReplies ring;
   private final Invalidations invalidations;
   private final Context context;
-  private final Path data;
-  private final NodeMemory memory;
+  private final NodeState node;
 
   /**
    * Must be called on the event loop.
@@ -93,8 +90,7 @@ public final class CommandRunner implements CommandHandler {
       Runnable stop) {
     var config = node.config();
     this.context = vertx.getOrCreateContext();
-    this.data = config.data();
-    this.memory = node.memory();
+    this.node = node;
     this.invalidations = node.notifications().invalidations();
     var requests = node.requests(shell);
     this.keys = new KeyCommands(requests, node.clients().blocked(), admission, node.commandLimits(),
@@ -158,8 +154,7 @@ public final class CommandRunner implements CommandHandler {
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
       case ConnectionCommand.ClientTracking request -> invalidations.track(request, connection, context, reply);
-      case ConnectionCommand.Sync request ->
-        new SnapshotSender(this, connection, by, memory, context).start(data, reply);
+      case ConnectionCommand.Sync request -> new SnapshotSender(this, connection, by, node, context).start(reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
       case TransactionCommand request -> scripts.run(request, connection, by, reply);
       case FunctionCommand request -> scripts.run(request, connection, by, reply);

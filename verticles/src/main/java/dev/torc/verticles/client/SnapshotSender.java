@@ -1,6 +1,7 @@
 package dev.torc.verticles.client;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandMemory;
@@ -16,6 +17,7 @@ import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.KeyspaceScope;
@@ -23,6 +25,7 @@ import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Scopes;
+import dev.torc.verticles.transfer.KeyPages;
 import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.RdbExport;
@@ -30,8 +33,8 @@ import dev.torc.verticles.transfer.RespInput;
 import dev.torc.verticles.transfer.TransferException;
 import io.vertx.core.Context;
 import java.io.ByteArrayOutputStream;
-import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -45,8 +48,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers SYNC, as {@code redis-cli --rdb} sends it. A thread reads the keys through ordinary commands, with the rights
- * of the client. It writes the file between two equal marks, as fast as the client reads.
+ * Answers SYNC, as {@code redis-cli --rdb} sends it. A thread writes the file between two equal marks, as fast as the
+ * client reads. The keys are of one moment. Beside a member of format 6, which keeps no copy for a snapshot, they are
+ * read one by one through ordinary commands.
  */
 final class SnapshotSender implements KeyServer {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
@@ -55,10 +59,12 @@ final class SnapshotSender implements KeyServer {
   private static final int CHUNK_BYTES = 128 << 10;
   private static final int FREE_REPLY_BYTES = 1 << 10;
   private static final int MARK_BYTES = 20;
+  private static final long SCRATCH_BYTES = 64 << 20;
 
   private final CommandRunner handler;
   private final ClientConnection connection;
   private final ConnectionTerms by;
+  private final NodeState node;
   private final NodeMemory memory;
   private final Context context;
   private final Executor steps;
@@ -68,9 +74,10 @@ final class SnapshotSender implements KeyServer {
   private boolean hasSent;
 
   /** Must be called on the event loop, as a step of SYNC. */
-  SnapshotSender(CommandRunner handler, ClientConnection connection, ConnectionTerms by, NodeMemory memory,
+  SnapshotSender(CommandRunner handler, ClientConnection connection, ConnectionTerms by, NodeState node,
       Context context) {
-    this.memory = memory;
+    this.node = node;
+    this.memory = node.memory();
     this.handler = handler;
     this.connection = connection;
     this.by = by.withVersion(RespVersion.RESP2).withLevels(Optional.of(Level.QUORUM), by.write());
@@ -78,16 +85,17 @@ final class SnapshotSender implements KeyServer {
     this.steps = Scopes.backOn(context);
   }
 
-  /** @param scratch a directory with room for the largest key */
-  void start(Path scratch, Consumer<RespValue> reply) {
+  void start(Consumer<RespValue> reply) {
     if (!connection.session().wantsOnlySnapshot()) {
       reply.accept(ErrorCode.ERR.error("Torc sends no replication stream. Ask for a snapshot with redis-cli --rdb"));
+    } else if (!by.identity().isUnrestricted() && !by.identity().user().mayReadAll()) {
+      reply.accept(RespValue.error("NOPERM a snapshot needs the right to read all keys, %R~*"));
     } else if (!FREE.tryAcquire()) {
       reply.accept(ErrorCode.BUSY.error("this node is sending another snapshot"));
     } else {
-      int databases = connection.session().scope() == KeyspaceScope.CLUSTER ? Key.DATABASES : 1;
+      var pages = pages(connection.session().scope());
       Thread.ofVirtual().name("torc-snapshot").start(() -> {
-        var last = send(databases, scratch);
+        var last = send(pages);
         boolean isBroken = hasSent && last instanceof RespValue.Error;
         steps.execute(() -> {
           if (isBroken) {
@@ -99,14 +107,25 @@ final class SnapshotSender implements KeyServer {
     }
   }
 
+  private KeyPages pages(KeyspaceScope scope) {
+    int databases = scope == KeyspaceScope.CLUSTER ? Key.DATABASES : 1;
+    if (node.view().format() <= Format.SIXTH) {
+      return KeyPages.scanned(this, databases, (database, name) -> true);
+    }
+    var slots = new BitSet();
+    scope.slots(node.view()).forEach(range -> slots.set(range.from(), range.to() + 1));
+    return node.backups().snapshot(node.commandLimits(), SCRATCH_BYTES,
+        key -> key.database() < databases && slots.get(key.slot()));
+  }
+
   /** Returns the last bytes, or an error. */
-  private RespValue send(int databases, Path scratch) {
+  private RespValue send(KeyPages pages) {
     try {
       var random = new byte[MARK_BYTES];
       new SecureRandom().nextBytes(random);
       var mark = HexFormat.of().formatHex(random);
       write(Bytes.of("$EOF:" + mark + "\r\n").array());
-      RdbExport.write(this, databases, (database, name) -> true, scratch, this::write, new AtomicLong(), (key, why) -> {
+      RdbExport.write(this, pages, node.config().data(), this::write, new AtomicLong(), (key, why) -> {
         throw new TransferException("the snapshot would lack " + key + ": " + why);
       });
       chunk.writeBytes(Bytes.of(mark).array());
@@ -114,7 +133,7 @@ final class SnapshotSender implements KeyServer {
     } catch (RuntimeException failed) {
       var why = (failed instanceof CompletionException ? failed.getCause() : failed).getMessage();
       LOG.warn("a snapshot for a client has failed: {}", why);
-      return ErrorCode.ERR.error("no snapshot: " + why);
+      return ErrorCode.ERR.error("no snapshot: " + String.valueOf(why).replaceAll("\\s+", " "));
     } finally {
       FREE.release();
     }

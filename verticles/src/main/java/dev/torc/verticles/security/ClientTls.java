@@ -1,5 +1,7 @@
 package dev.torc.verticles.security;
 
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import io.vertx.core.Vertx;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
@@ -41,9 +43,28 @@ public final class ClientTls {
   public static SSLSocketFactory sockets(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
     var keys = certificate.map(file -> new KeyManager[] {new Certificates(file, key.orElse(file), authorities).key()});
     var trust = authorities.map(file -> new TrustManager[] {Certificates.trust(Pem.certificates(file))});
+    return sockets(keys.orElse(null), trust.orElse(null));
+  }
+
+  /** Sockets that block, with the settings of {@link #of}. */
+  public static SSLSocketFactory sockets(ClientSSLOptions options, Vertx vertx) {
+    try {
+      var keys = options.getKeyCertOptions();
+      var trust = options.isTrustAll()
+          ? InsecureTrustManagerFactory.INSTANCE
+          : options.getTrustOptions() == null ? null : options.getTrustOptions().getTrustManagerFactory(vertx);
+      return sockets(keys == null ? null : keys.getKeyManagerFactory(vertx).getKeyManagers(),
+          trust == null ? null : trust.getTrustManagers());
+    } catch (Exception unreadable) {
+      throw new IllegalStateException("the files for TLS are read already", unreadable);
+    }
+  }
+
+  /** Null stands for the default. */
+  private static SSLSocketFactory sockets(KeyManager[] keys, TrustManager[] trust) {
     try {
       var context = SSLContext.getInstance("TLS");
-      context.init(keys.orElse(null), trust.orElse(null), null);
+      context.init(keys, trust, null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException missing) {
       throw new IllegalStateException("this Java has no TLS", missing);

@@ -13,13 +13,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.function.Consumer;
 
 /** A queue in a temporary file. The file has no name, so it ends with the process. */
-final class FileSpool implements RdbFileWriter.Spool, AutoCloseable {
+public final class FileSpool implements RdbFileWriter.Spool, AutoCloseable {
   private final Path directory;
   /** Null before the first item. */
   private FileChannel file;
   private long count;
 
-  FileSpool(Path directory) {
+  public FileSpool(Path directory) {
     this.directory = directory;
   }
 

@@ -90,6 +90,10 @@ public final class Nodes implements AutoCloseable {
     running.put(config.name(), OneNode.start(config));
   }
 
+  public OneNode node(String name) {
+    return running.get(name);
+  }
+
   public void stop(String name) {
     running.remove(name).close();
   }

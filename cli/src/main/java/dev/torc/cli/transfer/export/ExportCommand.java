@@ -5,13 +5,23 @@ import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.cli.remote.TargetOptions;
 import dev.torc.cli.transfer.context.ClusterAccess;
+import dev.torc.cli.transfer.context.KeySelection;
 import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.cli.transfer.source.FileSource;
+import dev.torc.cli.transfer.source.NodeSnapshot;
+import dev.torc.cli.transfer.source.SourceFiles;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.engine.files.SyncedFile;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.KeySink;
+import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.transfer.Answers;
+import dev.torc.verticles.transfer.KeyPages;
 import dev.torc.verticles.transfer.RdbExport;
 import dev.torc.verticles.transfer.TransferException;
 import java.io.BufferedOutputStream;
@@ -32,7 +42,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "export", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Writes an RDB file that redis-server loads, from a running cluster or from a backup.", footer = {
         "",
-        "A running cluster is read key by key. For the state of one moment, stop the writers or export a backup.",
+        "The file has each transaction whole or not at all. The user needs +sync +replconf, and must read all keys.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped, and 1 after an error."})
 public final class ExportCommand extends Subcommand {
   private final NodeStarter starter;
@@ -82,8 +92,47 @@ public final class ExportCommand extends Subcommand {
 
   private void ofCluster(TransferReport report) throws IOException {
     try (var cluster = ClusterAccess.of(node)) {
-      write(cluster, (database, name) -> true, file, report);
+      if (hasFormerNode(cluster)) {
+        report.warn("a node has version 0.6, so the keys are read one by one, and the file may hold a part of a"
+            + " transaction. Stop the writers, or export a backup");
+        write(cluster, (database, name) -> true, file, report);
+      } else {
+        fetchSnapshot(cluster, report);
+      }
       countSiblings(cluster, report);
+    }
+  }
+
+  private static boolean hasFormerNode(ClusterAccess cluster) {
+    return cluster.connect().askOne(0, "KV.RING") instanceof RespValue.Array ring
+        && !(Answers.field(ring, "format") instanceof RespValue.Int format && format.value() > Format.SIXTH);
+  }
+
+  private void fetchSnapshot(ClusterAccess cluster, TransferReport report) throws IOException {
+    var unfinished = unfinished(file);
+    NodeSnapshot.fetch(cluster.seed(), unfinished, report.begin("exporting", "bytes", -1));
+    var contents = new Contents();
+    var source = new FileSource(SourceFiles.of(unfinished));
+    source.check(Integer.MAX_VALUE, report.begin("checking", "bytes", Files.size(unfinished)), report)
+        .readAll("counting", Integer.MAX_VALUE, KeySelection.of(List.of(), List.of()), contents, report);
+    complete(unfinished, file, contents.keys, contents.hasFieldExpiries, report);
+  }
+
+  /** What the report says about a snapshot. */
+  private static final class Contents implements KeySink {
+    private long keys;
+    private boolean hasFieldExpiries;
+
+    @Override
+    public void onPart(DumpedPart part) {
+      keys += part.isLast() ? 1 : 0;
+      hasFieldExpiries |= part.content() instanceof DumpPayload.Content.Elements collection
+          && collection.elements().stream().anyMatch(it -> it.expiresAtMillis() != 0);
+    }
+
+    @Override
+    public void onUnfit(DumpedPart.Head head, String why) {
+      throw new TransferException(head + " of the snapshot cannot be read: " + why);
     }
   }
 
@@ -112,16 +161,16 @@ public final class ExportCommand extends Subcommand {
     }
   }
 
-  /** The file gets its name when it is complete. */
+  /** Reads key by key. */
   static void write(ClusterAccess cluster, BiPredicate<Integer, Bytes> isWanted, Path file, TransferReport report)
       throws IOException {
-    var directory = file.toAbsolutePath().getParent();
-    var unfinished = Files.createTempFile(directory, "export-", ".unfinished");
-    unfinished.toFile().deleteOnExit();
+    var unfinished = unfinished(file);
+    var server = cluster.connect();
+    var pages = KeyPages.scanned(server, Key.DATABASES, isWanted);
     var keys = report.begin("exporting", "keys", cluster.keys());
     boolean hasFieldExpiries;
     try (var out = new BufferedOutputStream(Files.newOutputStream(unfinished), 1 << 16)) {
-      hasFieldExpiries = RdbExport.write(cluster.connect(), Key.DATABASES, isWanted, directory, bytes -> {
+      hasFieldExpiries = RdbExport.write(server, pages, unfinished.getParent(), bytes -> {
         try {
           out.write(bytes);
         } catch (IOException failed) {
@@ -129,9 +178,21 @@ public final class ExportCommand extends Subcommand {
         }
       }, keys, report::skip);
     }
+    complete(unfinished, file, keys.get(), hasFieldExpiries, report);
+  }
+
+  /** The file gets its name when it is complete. */
+  private static Path unfinished(Path file) throws IOException {
+    var unfinished = Files.createTempFile(file.toAbsolutePath().getParent(), "export-", ".unfinished");
+    unfinished.toFile().deleteOnExit();
+    return unfinished;
+  }
+
+  private static void complete(Path unfinished, Path file, long keys, boolean hasFieldExpiries, TransferReport report)
+      throws IOException {
     SyncedFile.sync(unfinished);
     Files.move(unfinished, file);
-    report.end("Exported %,d keys to %s, %,d bytes.", keys.get(), file, Files.size(file));
+    report.end("Exported %,d keys to %s, %,d bytes.", keys, file, Files.size(file));
     if (hasFieldExpiries) {
       report.warn("fields of hashes expire, so only Redis 7.4 and later load the file");
     }

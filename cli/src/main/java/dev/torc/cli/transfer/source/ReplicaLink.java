@@ -135,7 +135,7 @@ public final class ReplicaLink implements AutoCloseable {
       if (reply instanceof RespValue.Simple full) {
         var words = full.text().split(" ", -1);
         snapshots++;
-        store(socket.in(), bytes);
+        store(socket.in(), snapshot(), bytes);
         state.put(Map.of(name("history"), words[1], name("offset"), words[2], name("run"), runId));
         if (follows) {
           checkBacklog();
@@ -163,7 +163,7 @@ public final class ReplicaLink implements AutoCloseable {
   }
 
   /** The snapshot has a length, or else it ends with a mark. Behind a mark, the source waits for an acknowledgement. */
-  private void store(RespInput in, AtomicLong bytes) throws IOException {
+  static void store(RespInput in, Path path, AtomicLong bytes) throws IOException {
     var header = in.line();
     if (!header.startsWith("$")) {
       throw new IOException(header);
@@ -171,7 +171,7 @@ public final class ReplicaLink implements AutoCloseable {
     var mark = header.startsWith("$EOF:") ? header.substring(5).getBytes(StandardCharsets.ISO_8859_1) : null;
     long left = mark == null ? RespInput.number(header) : Long.MAX_VALUE;
     var chunk = new byte[MARK_BYTES + CHUNK_BYTES];
-    try (var file = new StoredSnapshot(snapshot())) {
+    try (var file = new StoredSnapshot(path)) {
       while (left > 0) {
         int count = in.read(chunk, MARK_BYTES, (int) Math.min(left, CHUNK_BYTES));
         file.append(ByteBuffer.wrap(chunk, MARK_BYTES, count));

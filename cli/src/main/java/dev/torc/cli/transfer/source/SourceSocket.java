@@ -89,6 +89,12 @@ public final class SourceSocket implements AutoCloseable {
         .orElse(failed instanceof UnknownHostException ? "the host is unknown" : failed.getMessage());
   }
 
+  /** For a server that may work for long before it sends. TCP still notices the loss of its machine. */
+  void allowSilence() throws IOException {
+    socket.setSoTimeout(0);
+    socket.setKeepAlive(true);
+  }
+
   RespInput in() {
     return in;
   }

@@ -1,4 +1,4 @@
-package dev.torc.verticles;
+package dev.torc.verticles.backup;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Member;
@@ -22,12 +22,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * The data directory of a node that has never run, while it is filled. Its own thread writes one batch while the caller
  * reads the next.
  */
-final class NewNode implements AutoCloseable {
+public final class NewNode implements AutoCloseable {
   private static final int MOST_STEPS = 1_000;
   private static final long MOST_BYTES = 4 << 20;
 
@@ -42,33 +43,33 @@ final class NewNode implements AutoCloseable {
   private long keys;
 
   /** The store knows the format and the N of each key. So it writes all outlines, counts and trees. */
-  NewNode(Member member, Path directory, long memoryBytes, ReplicaCounts counts) {
+  public NewNode(Member member, Path directory, long memoryBytes, ReplicaCounts counts, Consumer<Throwable> onBroken) {
     this.member = member;
     this.directory = directory;
     this.engine = RocksEngine.open(
         EngineConfig.of(directory, memoryBytes).withShards(1).withHotRecordsBytes(MOST_BYTES),
-        EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken).with(saved -> counts));
+        EngineHost.ofThisMachine(clock::now, new SecureRandom(), onBroken).with(saved -> counts));
     engine.onFormat(member.format());
   }
 
-  Member member() {
+  public Member member() {
     return member;
   }
 
-  Path directory() {
+  public Path directory() {
     return directory;
   }
 
-  RocksEngine engine() {
+  public RocksEngine engine() {
     return engine;
   }
 
   /** The number of keys with a value so far, without elements. */
-  long keys() {
+  public long keys() {
     return keys;
   }
 
-  void add(Key key, StoredRecord record) {
+  public void add(Key key, StoredRecord record) {
     bytes += key.bytes().size() + record.valueBytes();
     keys += key.database() < Key.DATABASES && record.isLive(clock.now().wallMillis()) ? 1 : 0;
     waiting.add(new StoreStep.Merge(key, record));
@@ -81,7 +82,7 @@ final class NewNode implements AutoCloseable {
   }
 
   /** Writes what was added. While the disk is too slow for the writes, this waits. */
-  void write() {
+  public void write() {
     beginWrite();
     awaitWrite();
   }
