@@ -255,8 +255,8 @@ public final class BackupSteps {
     release();
     requireNone(directory);
     if (stage != Stage.TAKEN) {
-      throw new EngineException("there is no copy for the backup " + name
-          + "; KV.BACKUP FINISH is allowed only after HOLD and TAKE have succeeded, and if the hold has not ended early");
+      throw new EngineException("there is no copy for the backup " + name + "; KV.BACKUP FINISH is allowed only after"
+          + " HOLD and TAKE have succeeded, and if the hold has not ended early");
     }
     await(written);
     step(open -> {

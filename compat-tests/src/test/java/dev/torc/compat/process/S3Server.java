@@ -44,7 +44,7 @@ public record S3Server(Process process, int port) implements AutoCloseable {
   /** With these, the AWS library asks no other host. */
   public Map<String, String> variables() {
     return Map.of("TORC_BACKUP_ENDPOINT", "http://127.0.0.1:" + port, "TORC_BACKUP_ACCESS_KEY", "tests",
-        "TORC_BACKUP_SECRET", SECRET, "AWS_EC2_METADATA_DISABLED", "true");
+        "TORC_BACKUP_SECRET", SECRET, "TORC_BACKUP_REGION", "us-east-1", "AWS_EC2_METADATA_DISABLED", "true");
   }
 
   @Override

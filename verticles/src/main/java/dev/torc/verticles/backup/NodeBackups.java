@@ -130,7 +130,8 @@ public final class NodeBackups implements AutoCloseable {
   private CompletableFuture<Bytes> onQuestion(SnapshotCopy.Question question) {
     var copy = copies.get(question.snapshot());
     return copy == null
-        ? CompletableFuture.completedFuture(SnapshotCopy.failed("it was restarted, or the snapshot was read too slowly"))
+        ? CompletableFuture
+            .completedFuture(SnapshotCopy.failed("it was restarted, or the snapshot was read too slowly"))
         : copy.onQuestion(question.piece());
   }
 
@@ -194,9 +195,9 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   /**
-   * The keys of a {@link ClusterSnapshot}, which is taken when the pages are read. Each member must have format 7.
+   * The keys of a {@link ClusterSnapshot}, taken when they are read. Each member must have format 7.
    *
-   * @param partBytes about so much of the snapshot is on this node's disk at a time
+   * @param partBytes of the snapshot are on this disk at a time
    */
   public KeyPages snapshot(CommandLimits limits, long partBytes, Predicate<Key> isWanted) {
     return pages -> {
@@ -211,9 +212,10 @@ public final class NodeBackups implements AutoCloseable {
   /** A node fixes one copy at a time, so two leaders may defeat each other. */
   private ClusterSnapshot takeSnapshot() throws InterruptedException {
     for (int attempt = 1;; attempt++) {
-      var taken = new ClusterSnapshot(host, this::onOrder, (node, question) -> node.equals(host.view().get().self().id())
-          ? answer(question).thenApply(List::of)
-          : host.peers().apply(node, question));
+      var taken = new ClusterSnapshot(host, this::onOrder,
+          (node, question) -> node.equals(host.view().get().self().id())
+              ? answer(question).thenApply(List::of)
+              : host.peers().apply(node, question));
       try {
         taken.take();
         return taken;
@@ -288,9 +290,9 @@ public final class NodeBackups implements AutoCloseable {
     var view = host.view().get();
     return isUploading() || isCopying() || isLeading.get()
         || !now.isConfirmed() && now.steadyMillis() - startedMillis < LOOK_MILLIS
-        ? OptionalLong.empty()
-        : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
-            now.wallMillis());
+            ? OptionalLong.empty()
+            : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
+                now.wallMillis());
   }
 
   private void look() {

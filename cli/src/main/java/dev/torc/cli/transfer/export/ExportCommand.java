@@ -5,11 +5,8 @@ import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.cli.remote.TargetOptions;
 import dev.torc.cli.transfer.context.ClusterAccess;
-import dev.torc.cli.transfer.context.KeySelection;
 import dev.torc.cli.transfer.context.TransferReport;
-import dev.torc.cli.transfer.source.FileSource;
 import dev.torc.cli.transfer.source.NodeSnapshot;
-import dev.torc.cli.transfer.source.SourceFiles;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.engine.files.SyncedFile;
@@ -17,6 +14,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
+import dev.torc.protocol.rdb.RdbFile;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
@@ -112,9 +110,20 @@ public final class ExportCommand extends Subcommand {
     var unfinished = unfinished(file);
     NodeSnapshot.fetch(cluster.seed(), unfinished, report.begin("exporting", "bytes", -1));
     var contents = new Contents();
-    var source = new FileSource(SourceFiles.of(unfinished));
-    source.check(Integer.MAX_VALUE, report.begin("checking", "bytes", Files.size(unfinished)), report)
-        .readAll("counting", Integer.MAX_VALUE, KeySelection.of(List.of(), List.of()), contents, report);
+    var bytes = report.begin("checking", "bytes", Files.size(unfinished));
+    try (var in = Files.newInputStream(unfinished)) {
+      new RdbFile((into, from, maxBytes) -> {
+        try {
+          int count = in.read(into, from, maxBytes);
+          bytes.addAndGet(Math.max(0, count));
+          return count;
+        } catch (IOException failed) {
+          throw new UncheckedIOException(failed);
+        }
+      }, Integer.MAX_VALUE, contents).read();
+    } catch (RdbFile.Unreadable damaged) {
+      throw new TransferException("the snapshot " + damaged.getMessage(), damaged);
+    }
     complete(unfinished, file, contents.keys, contents.hasFieldExpiries, report);
   }
 

@@ -94,8 +94,8 @@ public record KeySiblings(Place place, List<Value> values) {
   // ---- reading
 
   /**
-   * Passes on each key and field that has hidden values. A replica lists what it holds, so siblings that no replica
-   * has merged yet are missing.
+   * Passes on each key and field that has hidden values. A replica lists what it holds, so siblings that no replica has
+   * merged yet are missing.
    *
    * @return the error, if the cluster does not list them
    */
