@@ -93,6 +93,46 @@ class TransferTest {
     assertThat(call(cluster.port(0), "SYNC").toString()).contains("no replication stream");
   }
 
+  /** Each transaction moves an amount between two accounts, and a job between two queues. */
+  @Test
+  void aFileOfABusyClusterHasOnlyWholeTransactions() {
+    call(cluster.port(0), "EVAL", "for i = 1, 500 do redis.call('SET', 'account:' .. i, 10)"
+        + " redis.call('RPUSH', 'queue:' .. i % 20, i) end", "0");
+    var isOver = new AtomicBoolean();
+    var writer = CompletableFuture.supplyAsync(() -> transferUntil(isOver), Thread::startVirtualThread);
+    try {
+      assertSucceeds(Program.run("redis-cli", "-p", "" + cluster.port(1), "--rdb", directory + "/fetched.rdb"));
+      assertSucceeds(run("export", directory.resolve("exported.rdb")));
+    } finally {
+      isOver.set(true);
+    }
+    assertThat(writer.join()).isGreaterThan(10);
+    for (var file : List.of("fetched.rdb", "exported.rdb")) {
+      var copy = keep(RedisServer.start(with(OPEN, "--dir", directory.toString(), "--dbfilename", file)));
+      assertThat(call(copy.port(), "EVAL", """
+          local sum, jobs = 0, 0
+          for i = 1, 500 do
+            sum = sum + redis.call('GET', 'account:' .. i)
+            jobs = jobs + redis.call('LLEN', 'queue:' .. i - 1)
+          end
+          return {sum, jobs}""", "0")).as(file).isEqualTo(List.of(5_000L, 500L));
+    }
+  }
+
+  /** Returns the number of transactions. */
+  private static int transferUntil(AtomicBoolean isOver) {
+    var random = new SplittableRandom(1);
+    int count = 0;
+    try (var torc = cluster.connect(0)) {
+      for (; !isOver.get(); count++) {
+        assertThat(ask(torc, "MULTI; DECR account:%d; INCR account:%d; RPOPLPUSH queue:%d queue:%d; EXEC"
+            .formatted(random.nextInt(1, 501), random.nextInt(1, 501), random.nextInt(20), random.nextInt(20)))
+            .getLast()).isInstanceOf(List.class);
+      }
+    }
+    return count;
+  }
+
   @Test
   @Tag("long")
   void aSnapshotOfValkeyReturnsFromABackupToRedis8() {
@@ -125,6 +165,24 @@ class TransferTest {
     }
     var copy = keep(RedisServer.start(with(OPEN, "--dir", directory.toString())));
     assertThat(call(copy.port(), "GET", key)).isEqualTo("kept");
+  }
+
+  /** The user default of the backup has a retired password, and may read nothing. */
+  @Test
+  @Tag("long")
+  void accessToATargetIsEnoughToExportAndImportItsBackup() throws IOException {
+    var target = Files.createDirectory(directory.resolve("target"));
+    try (var old = Cluster.start("transfer-retired", 1); var torc = old.connect(0)) {
+      assertThat(ask(torc, "SET cart milk; ACL SETUSER default resetpass >retired -@read -@keyspace"))
+          .containsOnly("OK");
+      assertSucceeds(Torc.run("backup", "night", "--to", "" + target, "--port", "" + old.port(0), "--pass", "retired"));
+      assertThat(ask(torc, "ACL SETUSER default nopass +@all")).containsOnly("OK");
+    }
+    assertSucceeds(run("export", directory.resolve("dump.rdb"), target, "--backup", "night"));
+    assertThat(directory.toFile().list()).containsExactlyInAnyOrder("dump.rdb", "target");
+    assertThat(call(exportedCopy().port(), "GET", "cart")).isEqualTo("milk");
+    assertSucceeds(run("import", target));
+    assertThat(call(cluster.port(0), "GET", "cart")).isEqualTo("milk");
   }
 
   @Test
@@ -195,7 +253,7 @@ class TransferTest {
 
   @Test
   @Tag("long")
-  void aServerWithTlsThatForbidsReplicationIsScanned() {
+  void aServerWithTlsThatForbidsReplicationIsScannedOnlyOnRequest() {
     var certificates = directory.resolve("tls");
     assertSucceeds(Torc.run("certificates", "--out", certificates.toString(), "127.0.0.1"));
     int port = Ports.base(1);
@@ -206,9 +264,11 @@ class TransferTest {
     call(source.port(), "ACL", "SETUSER", "mover", "on", ">p@ss/word", "~*", "+@all", "-psync", "-sync", "-replconf");
     var address = "rediss://mover:p%40ss%2Fword@127.0.0.1:" + port;
     assertThat(run("import", address).err()).contains("--source-cacert").doesNotContain("word");
-    var scanned = run("import", address, "--follow", "--source-cacert", certificates.resolve("ca.pem"));
-    assertThat(scanned.exit()).as(scanned.text()).isEqualTo(2);
-    assertThat(scanned.err()).contains("refuses replication", "a scan misses");
+    assertFails(run("import", address, "--follow", "--source-cacert", certificates.resolve("ca.pem")), "with --scan");
+    assertThat(call(cluster.port(0), "DBSIZE")).isEqualTo(0L);
+    var scanned = run("import", address, "--scan", "--source-cacert", certificates.resolve("ca.pem"));
+    assertSucceeds(scanned);
+    assertThat(scanned.err()).contains("a scan misses");
     assertExportEquals(source);
   }
 

@@ -52,10 +52,8 @@ import dev.torc.verticles.client.server.ServerCommands;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedScanScope;
 import dev.torc.verticles.loop.CoordinatorShell;
-import dev.torc.verticles.loop.NodeMemory;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -82,8 +80,7 @@ public final class CommandRunner implements CommandHandler {
   private final RingReplies ring;
   private final Invalidations invalidations;
   private final Context context;
-  private final Path data;
-  private final NodeMemory memory;
+  private final NodeState node;
 
   /**
    * Must be called on the event loop.
@@ -95,8 +92,7 @@ public final class CommandRunner implements CommandHandler {
       Runnable stop) {
     var config = node.config();
     this.context = vertx.getOrCreateContext();
-    this.data = config.data();
-    this.memory = node.memory();
+    this.node = node;
     this.invalidations = node.notifications().invalidations();
     var requests = node.requests(shell);
     this.keys = new KeyCommands(requests, node.clients().blocked(), admission, node.commandLimits(),
@@ -173,8 +169,7 @@ public final class CommandRunner implements CommandHandler {
           isElsewhere -> invalidations.track(request, isElsewhere, connection, context, reply));
       case ConnectionCommand request when CommandHandler.concernsOthers(request) ->
         otherClients.run(request, connection, reply);
-      case ConnectionCommand.Sync request ->
-        new SnapshotSender(this, connection, by, memory, context).start(data, reply);
+      case ConnectionCommand.Sync request -> new SnapshotSender(this, connection, by, node, context).start(reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
       case TransactionCommand request -> scripts.run(request, connection, by, reply);
       case FunctionCommand request -> scripts.run(request, connection, by, reply);
