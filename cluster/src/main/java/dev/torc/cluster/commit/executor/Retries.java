@@ -32,6 +32,8 @@ import java.util.random.RandomGenerator;
 final class Retries {
 
   private static final int MOST_REPAIRS = 1_024;
+  /** Within one timeout, beside a long repair. */
+  private static final int ATTEMPTS_BESIDE_REPAIR = 8;
 
   private final Executor executor;
   private final CopyCache cache;
@@ -215,14 +217,16 @@ final class Retries {
 
   /**
    * Two other replicas may be equal already, so the first attempts do not wait for the end of the repair, nor for a
-   * replica that has not voted. A long repair is of a large collection. Further attempts would only slow it down, and
-   * the request gets the time for it.
+   * replica that has not voted. A long repair is of a large collection, or of a slow third replica. Frequent attempts
+   * would only slow it down, and the request gets the time for it.
    */
   private static void await(Repair repair, Execution execution, Votes votes, EventContext context) {
     long tookMillis = context.now().steadyMillis() - repair.begunMillis;
     execution.awaitRepair(tookMillis > context.config().timeoutMillis() / 4);
     repair.waiting.add(execution);
-    if (!execution.setbacks.awaitsRepair() || !execution.mayTakeLonger()) {
+    if (execution.setbacks.awaitsRepair() && execution.mayTakeLonger()) {
+      context.wakeAfter(execution, context.config().timeoutMillis() / ATTEMPTS_BESIDE_REPAIR);
+    } else {
       var prompt = repair.replicas.stream().filter(votes::hasAnswered).toList();
       context.wakeAfter(execution, execution.setbacks.failures() == 1 ? 0 : execution.hedgeMillis(prompt, 0, context));
     }

@@ -160,6 +160,25 @@ class StuckRequestTest {
   }
 
   @Test
+  void aRequestDoesNotWaitForTheEndOfALongRepairIfAMajorityHasBecomeEqual() {
+    var missed = schedule.hold(StoreStep.class, Schedule.ANY, nodes[1]);
+    assertThat(schedule.send(nodes[0], "SADD a one").reply()).isEqualTo(":1");
+    schedule.pass(100);
+    missed.drop();
+    schedule.cluster.node(nodes[2]).stop(false);
+    schedule.hold(StoreStep.Look.class, nodes[0], nodes[1]);
+    var hints = schedule.hold(StoreStep.Merge.class, Schedule.ANY, nodes[1]);
+
+    var sent = schedule.send(nodes[0], "SADD a two");
+    schedule.pass(schedule.timeoutMillis / 4 + 500);
+    assertThat(sent.isAnswered()).isFalse();
+    hints.release();
+    schedule.pass(schedule.timeoutMillis / 8);
+    assertThat(sent.isAnswered()).isTrue();
+    assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  @Test
   void aRepairDoesNotWaitForAFarReplica() {
     makeFar(nodes[2], 300);
     var votes = schedule.hold(BatchStep.Prepare.class, nodes[0]);
