@@ -301,10 +301,13 @@ class ClientOnThreeNodesTest {
 
   /** Waits until one of the nodes has such a client. */
   private int nodeWith(String word, List<Integer> nodes) {
-    var connections = nodes.stream().map(node -> pinnedTo(node).connect().await()).toList();
+    var connection = pinnedTo(nodes.getFirst()).connect().await();
     var turn = new AtomicInteger();
-    Waiting.until(() -> connections.get(turn.incrementAndGet() % nodes.size()).send("CLIENT", "LIST").await().asText()
-        .contains(word));
+    Waiting.until(() -> {
+      var address = ":" + CLUSTER.node(nodes.get(turn.incrementAndGet() % nodes.size())).port() + " fd=";
+      return connection.send("CLIENT", "LIST").await().asText().lines()
+          .anyMatch(line -> line.contains(word) && line.contains(address));
+    });
     return nodes.get(turn.get() % nodes.size());
   }
 

@@ -95,7 +95,9 @@ public final class Broadcast {
   /** The open announcements for which a client waits, by index. */
   private final Map<Long, Reception> receptions = new LinkedHashMap<>();
   private long openBytes;
-  private long nextIndex;
+  /** Of the own stream: behind the settled parts, and behind the open ones. */
+  private StreamPart.Position settled;
+  private StreamPart.Position position;
   private long lastNumber;
   private int ownKinds;
   private int otherKinds;
@@ -109,6 +111,8 @@ public final class Broadcast {
       BiConsumer<NodeId, Envelope> outlet, Moment now) {
     this.self = self;
     this.stream = stream;
+    this.settled = StreamPart.Position.first(stream);
+    this.position = settled;
     this.limits = limits;
     this.outlet = outlet;
     this.order = new CommitOrder(limits.maxBytes);
@@ -201,24 +205,29 @@ public final class Broadcast {
     settle(now);
   }
 
+  /** Returns false if no message waits for a predecessor. Otherwise the parcel is delivered behind those that do. */
+  public boolean deliversLater(Subscribers.Parcel marker, Moment now) {
+    boolean isWaiting = order.isWaiting();
+    if (isWaiting) {
+      order.add(Announcement.of(List.of()), List.of(marker), now);
+    }
+    return isWaiting;
+  }
+
   // ---- The own stream.
 
   private void begin(List<Waiting> waiting, Consumer<Boolean> onListening, Moment now) {
-    var part = new StreamPart(self, position(), ownKinds, waiting.stream().map(Waiting::announcement).toList());
-    for (var it : waiting) {
-      if (it.then != null) {
-        receptions.put(nextIndex, it.reception);
+    var part = new StreamPart(self, position, ownKinds, waiting.stream().map(Waiting::announcement).toList());
+    for (int i = 0; i < waiting.size(); i++) {
+      if (waiting.get(i).then != null) {
+        receptions.put(position.index() + i, waiting.get(i).reception);
       }
-      nextIndex++;
     }
+    position = part.end();
     var begun = new Open(part, waiting, onListening, now);
     open.add(begun);
     openBytes += begun.bytes;
     sendToAll(begun, lateFor(begun), now);
-  }
-
-  private StreamPart.Position position() {
-    return new StreamPart.Position(stream, nextIndex);
   }
 
   private List<NodeId> lateFor(Open part) {
@@ -257,7 +266,7 @@ public final class Broadcast {
       if (!isCertain && mayGetMajority(part, now)) {
         return;
       }
-      onCutOff(!isCertain && isMostOfCluster(it -> !it.has(part.number)), now);
+      onCutOff(!isCertain && isMostOfCluster(it -> it.isLate() && !it.has(part.number)), now);
       end(open.remove(), isCertain, now);
     }
   }
@@ -286,13 +295,19 @@ public final class Broadcast {
   private boolean mayGetMajority(Open part, Moment now) {
     boolean hasTime = now.steadyMillis() < awakeMillis
         || now.steadyMillis() - part.sinceMillis < limits.timeoutMillis + 2 * farthestMillis();
-    return openBytes <= limits.maxBytes
-        && isMajority(it -> it.has(part.number) || !it.isLate() || (hasTime && it.member().isAlive()));
+    boolean mayWait = hasTime && openBytes <= limits.maxBytes;
+    return isMajority(it -> it.has(part.number) || !it.isLate() || (mayWait && it.member().isAlive()));
   }
 
   private void end(Open part, boolean isCertain, Moment now) {
     openBytes -= part.bytes;
-    inbox.take(part.part, true, it -> isCertain || it.isFinal(), now).forEach(count -> add(count, true));
+    Predicate<Announcement> isOwed = it -> isCertain || it.isFinal();
+    settled = settled.after(part.part.announcements(), isOwed);
+    if (!isCertain) {
+      position = settled;
+      open.forEach(later -> position = position.after(later.part.announcements(), any -> true));
+    }
+    inbox.take(part.part, true, isOwed, now).forEach(count -> add(count, true));
     doubt(inbox.refused(stream));
     long index = part.part.first().index();
     for (var waiting : part.waiting) {
@@ -300,6 +315,7 @@ public final class Broadcast {
         if (!isCertain) {
           waiting.reception.doubt();
         }
+        waiting.reception.onSettled(part.late.isEmpty());
         waiting.then.accept(waiting.reception);
       }
     }
@@ -321,7 +337,7 @@ public final class Broadcast {
   /** The subscribers are disconnected once, so that they can go to another node. Later ones get the gap. */
   private void onCutOff(boolean isNow, Moment now) {
     if (isNow && !isCutOff) {
-      inbox.disconnectAll("this node is cut off from most others", now);
+      inbox.disconnect(Message.ALL_KINDS, "this node is cut off from most others", now);
     }
     isCutOff = isNow || (isCutOff && isMostOfCluster(it -> !it.member().isAlive()));
   }
@@ -390,7 +406,7 @@ public final class Broadcast {
   }
 
   private void send(Receiver to, long number, Optional<Envelope.Ack> ack, Optional<StreamPart> part) {
-    outlet.accept(to.node, new Envelope(self, number, position(), ownKinds, to.relayed(), ack, List.of(), part));
+    outlet.accept(to.node, new Envelope(self, number, position, ownKinds, to.relayed(), ack, List.of(), part));
   }
 
   private void probe(Receiver to, Moment now) {
@@ -456,7 +472,8 @@ public final class Broadcast {
       }
     }
     settle(now);
-    order.release(now.steadyMillis() - CommitOrder.HOLD_MILLIS - 2 * farthestMillis(), now);
+    // A predecessor may be among the own announcements.
+    order.release((open.isEmpty() ? now.steadyMillis() : open.peek().sinceMillis) - CommitOrder.HOLD_MILLIS - 2 * farthestMillis(), now);
   }
 
   private void onEvent(Moment now) {

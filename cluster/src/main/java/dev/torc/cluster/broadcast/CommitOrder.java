@@ -27,6 +27,7 @@ final class CommitOrder {
   /** So long the last delivery of a key is remembered. No announcement waits for an older predecessor. */
   private static final long MEMORY_MILLIS = 10_000;
   private static final int MAX_KEYS = 100_000;
+  private static final int MAX_KEYS_WITH_SKIPS = 10_000;
 
   enum Verdict {
     NEW,
@@ -37,8 +38,8 @@ final class CommitOrder {
   }
 
   /** The commits after {@code skippedAfter} and up to {@code skippedUpTo} may lack their delivery. */
-  private record History(long hlc, long skippedAfter, long skippedUpTo, long atMillis) {
-    private static final History NONE = new History(0, 0, 0, 0);
+  private record History(long hlc, long skippedAfter, long skippedUpTo, long atMillis, boolean hasWaited) {
+    private static final History NONE = new History(0, 0, 0, 0, false);
   }
 
   private record Commit(long key, long hlc) {}
@@ -64,6 +65,8 @@ final class CommitOrder {
   private final long maxBytes;
   /** By key, the eldest first. */
   private final SequencedMap<Long, History> histories = new LinkedHashMap<>();
+  /** Those of keys whose predecessor was awaited in vain stay for longer, because its node may wake up much later. */
+  private final SequencedMap<Long, History> withSkips = new LinkedHashMap<>();
   private final Deque<Held> arrived = new ArrayDeque<>();
   private final NavigableMap<Commit, Held> byCommit = new TreeMap<>(
       Comparator.comparingLong(Commit::key).thenComparingLong(Commit::hlc));
@@ -160,7 +163,8 @@ final class CommitOrder {
   }
 
   private History history(KeyLink link) {
-    return histories.getOrDefault(link.key(), History.NONE);
+    var history = histories.get(link.key());
+    return history != null ? history : withSkips.getOrDefault(link.key(), History.NONE);
   }
 
   private void deliver(List<KeyLink> links, List<Subscribers.Parcel> parcels, Moment now) {
@@ -169,7 +173,7 @@ final class CommitOrder {
       boolean skips = link.previousHlc() > before.hlc;
       histories.putLast(link.key(), new History(link.hlc(),
           skips && before.skippedUpTo == 0 ? before.hlc : before.skippedAfter,
-          skips ? link.previousHlc() : before.skippedUpTo, now.steadyMillis()));
+          skips ? link.previousHlc() : before.skippedUpTo, now.steadyMillis(), before.hasWaited || isExpected(link)));
     }
     forgetOld(now);
     parcels.forEach(Subscribers.Parcel::deliver);
@@ -178,7 +182,14 @@ final class CommitOrder {
   void forgetOld(Moment now) {
     while (!histories.isEmpty() && (histories.size() > MAX_KEYS
         || histories.firstEntry().getValue().atMillis + MEMORY_MILLIS <= now.steadyMillis())) {
-      unknownHlc = Math.max(unknownHlc, histories.pollFirstEntry().getValue().hlc);
+      var eldest = histories.pollFirstEntry();
+      unknownHlc = Math.max(unknownHlc, eldest.getValue().hlc);
+      if (eldest.getValue().hasWaited) {
+        withSkips.putLast(eldest.getKey(), eldest.getValue());
+      }
+      if (withSkips.size() > MAX_KEYS_WITH_SKIPS) {
+        withSkips.pollFirstEntry();
+      }
     }
   }
 }

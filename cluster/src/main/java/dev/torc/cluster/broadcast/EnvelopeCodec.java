@@ -26,7 +26,9 @@ public final class EnvelopeCodec {
   }
 
   private static ByteWriter write(StreamPart.Position position, ByteWriter out) {
-    return out.i64(position.stream()).varint(position.index());
+    out.i64(position.stream()).varint(position.index());
+    position.ends().forEach(out::varint);
+    return out;
   }
 
   private static void write(Envelope.Ack ack, ByteWriter out) {
@@ -65,7 +67,7 @@ public final class EnvelopeCodec {
   }
 
   private static StreamPart.Position position(ByteReader in) {
-    return new StreamPart.Position(in.i64(), in.varint());
+    return new StreamPart.Position(in.i64(), in.varint(), Message.KINDS.stream().map(kind -> in.varint()).toList());
   }
 
   private static Envelope.Ack ack(ByteReader in) {

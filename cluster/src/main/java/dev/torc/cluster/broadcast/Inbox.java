@@ -9,8 +9,8 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /**
- * Takes each announcement of each stream once, whichever node has brought it. A gap in a stream disconnects all
- * subscribers of this node, before a later message is delivered.
+ * Takes each announcement of each stream once, whichever node has brought it. A gap in a stream disconnects the
+ * subscribers for its kinds of messages, before a later message is delivered.
  */
 final class Inbox {
   /** So long a refusal is repeated in acknowledgements, because any of them may be lost. */
@@ -41,8 +41,8 @@ final class Inbox {
     var source = sources.computeIfAbsent(position.stream(), unknown -> new Source());
     source.heardMillis = now.steadyMillis();
     if (position.index() > source.next) {
+      disconnect(position.kindsAfter(source.next), "this node has missed messages of another one", now);
       source.next = position.index();
-      disconnectAll("this node has missed messages of another one", now);
     }
   }
 
@@ -51,13 +51,15 @@ final class Inbox {
     var source = sources.get(stream);
     if (source != null && !source.refused.isEmpty()) {
       source.refused.clear();
-      disconnectAll("a message has come too late for its place in the order of commits", now);
+      disconnect(Message.ALL_KINDS, "a message has come too late for its place in the order of commits", now);
     }
   }
 
-  void disconnectAll(String reason, Moment now) {
-    subscribers.disconnectAll(reason);
-    order.restart(now);
+  void disconnect(int kinds, String reason, Moment now) {
+    if (kinds != 0) {
+      subscribers.disconnect(kinds, reason);
+      order.restart(now);
+    }
   }
 
   /**

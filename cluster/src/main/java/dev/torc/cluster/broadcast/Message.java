@@ -2,9 +2,12 @@ package dev.torc.cluster.broadcast;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
+import java.util.List;
 
 /** What a node passes to the clients of all nodes. Only the {@link Subscribers} read its name and its text. */
 public record Message(Kind kind, Bytes name, Bytes text) {
+  public static final List<Kind> KINDS = List.of(Kind.values());
+  public static final int ALL_KINDS = (1 << KINDS.size()) - 1;
   private static final int OVERHEAD_BYTES = 64;
 
   /** A set of kinds is a number with their bits. The order is a part of format 7. */

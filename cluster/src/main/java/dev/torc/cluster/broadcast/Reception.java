@@ -1,10 +1,11 @@
 package dev.torc.cluster.broadcast;
 
-/** What has become of an announcement. The nodes that were late are not counted. */
+/** What has become of an announcement. */
 public final class Reception {
   private final long[] receivers;
   private final int[] ownReceivers;
   private boolean isCertain = true;
+  private boolean isComplete = true;
 
   /** No client has got the messages so far. */
   public Reception(int messages) {
@@ -29,6 +30,13 @@ public final class Reception {
       receivers[message] += count;
       ownReceivers[message] += isOwn ? count : 0;
     }
+  }
+
+  /** Whether the counts cover all nodes that listen. */
+  public boolean isComplete() { return isComplete; }
+
+  void onSettled(boolean byAll) {
+    isComplete = byAll;
   }
 
   void doubt() {

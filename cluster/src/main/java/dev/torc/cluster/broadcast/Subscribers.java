@@ -5,35 +5,23 @@ public interface Subscribers {
 
   /** One message for the clients that listened when it arrived. Exactly one of its three actions follows. */
   interface Parcel {
-    Parcel EMPTY = new Parcel() {
-      @Override
-      public int receivers() {
-        return 0;
-      }
-
-      @Override
-      public void deliver() {}
-
-      @Override
-      public void drop() {}
-
-      @Override
-      public void disconnect() {}
-    };
-
-    int receivers();
+    Parcel EMPTY = () -> {};
 
     void deliver();
 
-    void drop();
+    default int receivers() {
+      return 0;
+    }
+
+    default void drop() {}
 
     /** Drops the message, and disconnects its receivers. */
-    void disconnect();
+    default void disconnect() {}
   }
 
   /** @param isOwn whether this node has announced the message */
   Parcel address(Message message, boolean isOwn);
 
-  /** No present subscriber gets a further message. */
-  void disconnectAll(String reason);
+  /** The clients that listen for one of these kinds of messages now get no further message. */
+  void disconnect(int kinds, String reason);
 }

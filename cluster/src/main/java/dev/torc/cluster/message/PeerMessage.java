@@ -130,9 +130,9 @@ public sealed interface PeerMessage {
     /** A question that names, lists or pauses the connections of the receiver. From format 7 on. */
     CLIENTS;
 
-    /** Whether notices with such subjects arrive in their order, whatever their sizes are. */
+    /** Whether notices with such subjects arrive in their order, and wait for room on their link. */
     public boolean keepsOrder() {
-      return this == ENVELOPE || this == CHANNEL || this == SHARD || this == KEY || this == ADDED || this == ENTRIES;
+      return this == ENVELOPE || this == COUNTED || this == CHANNEL || this == SHARD || this == KEY || this == ADDED || this == ENTRIES;
     }
   }
 

@@ -249,9 +249,6 @@ final class BroadcastSimulation {
         }
 
         @Override
-        public void drop() {}
-
-        @Override
         public void disconnect() {
           throw new AssertionError("no announcement is final");
         }
@@ -259,8 +256,8 @@ final class BroadcastSimulation {
     }
 
     @Override
-    public void disconnectAll(String reason) {
-      if (subscription != null && mutant != Mutant.IGNORES_GAPS) {
+    public void disconnect(int kinds, String reason) {
+      if (subscription != null && (kinds & KINDS) != 0 && mutant != Mutant.IGNORES_GAPS) {
         subscription.isClosed = true;
         subscription = null;
         later(50, this::subscribe);

@@ -119,7 +119,7 @@ public final class ConsoleRoutes {
             .compose(both -> encoded(() -> ClusterJson.slowCommands(both.resultAt(0), both.resultAt(1), user)));
       }
       case "/console/key" -> {
-        var key = key(request);
+        var key = selectedKey(request, user);
         demand(request, user, List.of(Bytes.of("KV.EXPLAIN"), key.bytes()),
             "this user may not send KV.EXPLAIN for this key");
         yield keys.of(key).compose(found -> encoded(() -> found));
@@ -130,13 +130,25 @@ public final class ConsoleRoutes {
   }
 
   private Future<JsonObject> content(HttpServerRequest request, User user) {
-    var key = key(request);
+    var key = selectedKey(request, user);
     var reads = KeyContent.reads(parameter(request, "type").orElse(""), key.bytes())
         .orElseThrow(() -> new Declined(400, "the console cannot show the content of this type"));
     for (var read : List.of(reads.size(), reads.beginning())) {
       demand(request, user, read, "this user may not send " + read.getFirst().text() + " for this key");
     }
+    if (content.isBusy()) {
+      throw new Declined(503, "the console is reading other keys; try again");
+    }
     return content.of(key, reads);
+  }
+
+  private Key selectedKey(HttpServerRequest request, User user) {
+    var key = key(request);
+    if (key.database() != 0) {
+      demand(request, user, List.of(Bytes.of("SELECT"), Bytes.of(Integer.toString(key.database()))),
+          "this user may not send SELECT");
+    }
+    return key;
   }
 
   private Future<Buffer> encoded(Callable<JsonObject> json) {

@@ -40,11 +40,14 @@ final class KeyContent {
   /** No connection has this number. */
   private static final long LINE = Long.MAX_VALUE;
 
+  private static final int MAX_WAITING = 8;
+
   private final NodeState node;
   private final Context loop;
   private final KeyCommands commands;
   private final CommandParser parser;
   private Future<?> last = Future.succeededFuture();
+  private int waiting;
 
   /** @param rows makes a row of each element in the reply to {@code beginning} */
   record Reads(List<Bytes> size, List<Bytes> beginning, Function<RespValue, Stream<List<Bytes>>> rows,
@@ -104,8 +107,11 @@ final class KeyContent {
         .compose(json -> send(key, reads.beginning()).map(reply -> json.put("rows", shown(reply, reads)))
             .otherwise(failed -> json.put("error", failed.getMessage())));
     last = found;
-    return found;
+    waiting++;
+    return found.onComplete(ended -> waiting--);
   }
+
+  boolean isBusy() { return waiting >= MAX_WAITING; }
 
   private static JsonArray shown(RespValue reply, Reads reads) {
     return new JsonArray(reads.rows.apply(reply).limit(MAX_ELEMENTS).map(row -> {

@@ -4,12 +4,11 @@ import dev.torc.cli.local.Patience;
 import dev.torc.cli.ring.NodeQuery;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Finds out whether other clients use the cluster. It asks one node after another for its connections. While they do,
+ * Finds out whether other clients use the cluster. It keeps asking for the list of connections. While they do,
  * an import has one small request open at a time, and pauses for as long as that has taken.
  */
 public final class ClientCourtesy implements AutoCloseable {
@@ -32,14 +31,10 @@ public final class ClientCourtesy implements AutoCloseable {
   }
 
   private void watch(NodeQuery seed) {
-    var nodes = new ArrayDeque<NodeQuery>();
     int quiet = QUIET_ANSWERS;
     do {
       try {
-        if (nodes.isEmpty()) {
-          nodes.addAll(seed.ask().queries(NodeQuery.ANSWER_MILLIS, seed.login()).values());
-        }
-        quiet = hasActive(nodes.remove().text(List.of("CLIENT", "LIST"))) ? 0 : Math.min(QUIET_ANSWERS, quiet + 1);
+        quiet = hasActive(seed.text(List.of("CLIENT", "LIST"))) ? 0 : Math.min(QUIET_ANSWERS, quiet + 1);
       } catch (IOException | StartException unknown) {
         quiet = 0;
       }

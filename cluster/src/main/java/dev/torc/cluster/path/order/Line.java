@@ -526,7 +526,7 @@ public final class Line extends CommandScope {
     }
   }
 
-  /** A request with an id may be repeated for its kept result, so an error would not last. */
+  /** A request with an id may be repeated for its kept result, so an error would not last. A read is never uncertain. */
   private void announce(List<Place> sent, List<ProgramResult> results) {
     var messages = new CommitMessages(sender.requests);
     var announcing = new ArrayList<Place>();
@@ -538,7 +538,8 @@ public final class Line extends CommandScope {
         announcing.add(place);
       }
     }
-    boolean isFinal = sent.stream().anyMatch(place -> place.keepsResult || place.by.requestId().isPresent());
+    boolean isFinal = announcing.stream().anyMatch(place -> place.keepsResult || place.by.requestId().isPresent()
+        || (place.work.onlyReads() && place.published.isEmpty()));
     Consumer<Reception> next = reception -> {
       announcing.forEach(place -> place.reception = reception);
       onAnnounced(sent, results, isFinal || reception.isCertain());
@@ -565,6 +566,7 @@ public final class Line extends CommandScope {
   /** Many lines of a connection may have begun before the size of their replies was known. */
   private boolean readsAgainLater(List<Place> sent, List<ProgramResult> results) {
     return owner.slot() != ConnectionTerms.ALL_SLOTS && isBackedUp(sent.getFirst()) && onlyRead(sent)
+        && sent.stream().allMatch(place -> place.published.isEmpty())
         && results.stream().mapToLong(result -> result.reply().size()).sum() > MAX_PILED_BYTES;
   }
 
@@ -605,7 +607,7 @@ public final class Line extends CommandScope {
       var place = sent.get(i);
       var result = results.get(i);
       sender.requests.events().onLookups(result.lookups());
-      place.resume(isCertain || place.reception == null || place.work.onlyReads() && place.published.isEmpty()
+      place.resume(isCertain || place.reception == null
           ? () -> place.onResult.accept(result)
           : () -> place.fail(NOT_ANNOUNCED));
     }

@@ -102,11 +102,11 @@ final class ConnectionSpecs {
 
   private static void pausing(CommandGroup client) {
     client.row("PAUSE timeout [WRITE | ALL]", -3, ALWAYS + " admin", KeyRange.NONE, "3.0.0", "O(1)",
-        "Suspends commands from clients of this node, or only those that write.", ClientParsing::pause);
+        "Suspends the commands of all clients, or only those that write.", ClientParsing::pause);
     client.row("UNBLOCK client-id [TIMEOUT | ERROR]", -3, ALWAYS + " admin", KeyRange.NONE, "5.0.0", "O(log N)",
         "Unblocks a client blocked by a blocking command from a different connection.", ClientParsing::unblock);
     client.row("UNPAUSE", 2, ALWAYS + " admin", KeyRange.NONE, "6.2.0", "O(1)",
-        "Resumes commands from clients of this node.", words -> new ConnectionCommand.ClientUnpause());
+        "Resumes the commands of all clients.", words -> new ConnectionCommand.ClientUnpause());
   }
 
   /** READONLY, READWRITE and ASKING belong to the group {@code cluster}. */

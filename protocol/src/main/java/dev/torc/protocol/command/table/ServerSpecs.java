@@ -76,7 +76,7 @@ final class ServerSpecs {
         "1.0.0", "O(1)", "Stops this node in order. Its data is kept, whatever the options are.",
         ServerParsing::shutdown);
     group.row("MONITOR", 1, SETTINGS, KeyRange.NONE, "1.0.0", "O(1)",
-        "Sends a line for each command that this node receives.", words -> new ConnectionCommand.Monitor());
+        "Sends a line for each command of any client.", words -> new ConnectionCommand.Monitor());
     group.row("SYNC", 1, "admin noscript no_async_loading no_multi", KeyRange.NONE, "1.0.0", ALL_KEYS,
         "Sends all keys as an RDB file, for redis-cli --rdb.", words -> new ConnectionCommand.Sync());
     group.row("REPLCONF option value", -1, SETTINGS + " allow_busy", KeyRange.NONE, "3.0.0", "O(1)",

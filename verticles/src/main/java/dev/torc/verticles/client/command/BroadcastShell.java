@@ -38,6 +38,8 @@ public final class BroadcastShell {
   /** So long the node listens after its last subscriber, so that the next one need not wait. */
   private static final long LINGER_MILLIS = 10_000;
 
+  private record Awaiting(int kinds, Runnable then) {}
+
   private final SharedView shared;
   private final ClientRegistry clients;
   private final NodeSubscribers subscribers;
@@ -47,7 +49,7 @@ public final class BroadcastShell {
   /** The kinds that the other nodes were told, and those that they are known to have learned. */
   private int toldKinds;
   private int knownKinds;
-  private final List<Runnable> awaitingKinds = new ArrayList<>();
+  private final List<Awaiting> awaitingKinds = new ArrayList<>();
   /** Null until the node has links. */
   private Context loop;
   private ToLongFunction<NodeId> roundTripMillis;
@@ -66,7 +68,7 @@ public final class BroadcastShell {
         this::send, SystemClock.now());
     clients.redirects().connect((message, isReceived) -> {
       var unused = announce(Announcement.of(List.of(message)))
-          .thenAccept(reception -> isReceived.accept(reception.receivers(0) > 0));
+          .thenAccept(reception -> isReceived.accept(reception.receivers(0) > 0 || !reception.isComplete()));
     });
   }
 
@@ -78,7 +80,7 @@ public final class BroadcastShell {
   public synchronized void start(Context context, ToLongFunction<NodeId> roundTrips) {
     loop = context;
     roundTripMillis = roundTrips;
-    shared.follow(context, view -> onSecond());
+    shared.follow(context, view -> review());
   }
 
   // ---- Messages.
@@ -94,7 +96,9 @@ public final class BroadcastShell {
       isFlushDue = true;
       Objects.requireNonNullElse(Vertx.currentContext(), loop).runOnContext(nothing -> flush());
     }
-    afterEvent();
+    if (!isFlushDue) {
+      afterEvent();
+    }
     return settled;
   }
 
@@ -166,14 +170,23 @@ public final class BroadcastShell {
   /**
    * Whether the other nodes know that this one listens for these kinds of messages.
    *
-   * @param later otherwise follows on any thread, when they have learned more
+   * @param later otherwise follows on any thread, when they know it
    */
   public synchronized boolean listens(int kinds, Runnable later) {
     onWanted(kinds);
     if ((kinds & ~toldKinds) != 0) {
       tell(toldKinds | kinds);
     }
-    return (kinds & ~knownKinds) == 0 || !awaitingKinds.add(later);
+    return (kinds & ~knownKinds) == 0 || !awaitingKinds.add(new Awaiting(kinds, later));
+  }
+
+  /**
+   * Whether each message that a publisher has counted is on its way to its subscribers.
+   *
+   * @param later otherwise follows on any thread, when the present ones are
+   */
+  synchronized boolean hasDelivered(Runnable later) {
+    return !broadcast.deliversLater(later::run, SystemClock.now());
   }
 
   private void onWanted(int kinds) {
@@ -190,8 +203,9 @@ public final class BroadcastShell {
     knownKinds &= kinds;
     broadcast.listen(kinds, isCertain -> {
       knownKinds |= kinds & toldKinds;
-      awaitingKinds.forEach(Runnable::run);
-      awaitingKinds.clear();
+      var due = awaitingKinds.stream().filter(it -> (it.kinds & ~knownKinds) == 0).toList();
+      awaitingKinds.removeIf(it -> (it.kinds & ~knownKinds) == 0);
+      due.forEach(it -> it.then.run());
     }, SystemClock.now());
     afterEvent();
   }
@@ -223,8 +237,13 @@ public final class BroadcastShell {
 
   // ---- Time.
 
-  /** On the event loop of {@link #start}. It also follows each change of the view. */
-  public synchronized void onSecond() {
+  /** On the event loop of {@link #start}. */
+  public void onSecond() {
+    review();
+    subscribers.onSecond(shared.current());
+  }
+
+  private synchronized void review() {
     var view = shared.current();
     var now = SystemClock.now();
     hasEnvelopes = view.format() > Format.SIXTH;

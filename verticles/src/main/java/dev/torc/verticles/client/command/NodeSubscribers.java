@@ -9,6 +9,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.verticles.client.connection.ClientRegistry;
+import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +32,6 @@ final class NodeSubscribers implements Subscribers {
 
     @Override
     public void deliver() {}
-
-    @Override
-    public void drop() {}
-
-    @Override
-    public void disconnect() {}
   };
 
   private final SharedView shared;
@@ -52,6 +47,17 @@ final class NodeSubscribers implements Subscribers {
   int kinds() {
     return clients.channels().kinds() | (clients.monitors().ofCluster().isEmpty() ? 0 : Message.Kind.COMMAND.bit())
         | (clients.redirects().named().isEmpty() ? 0 : Message.Kind.INVALIDATION.bit());
+  }
+
+  /**
+   * Called each second. Monitors learn whose commands they lack. A node that is silent passes on no invalidations, so
+   * their receivers drop everything until it is back or down.
+   */
+  void onSecond(ClusterView view) {
+    var silent = view.others().stream().filter(node -> !view.isAlive(node)).toList();
+    clients.monitors().onUnreachable(silent.stream().map(view::name).toList());
+    silent.stream().filter(node -> view.standing(node) != ClusterView.Standing.DOWN)
+        .forEach(clients.redirects()::onSilent);
   }
 
   /** The keys whose expiry needs no event from the own store, with the times of their events. */
@@ -112,8 +118,8 @@ final class NodeSubscribers implements Subscribers {
   }
 
   @Override
-  public void disconnectAll(String reason) {
-    long closed = clients.disconnectSubscribers();
+  public void disconnect(int kinds, String reason) {
+    long closed = clients.disconnectSubscribers(kinds);
     if (closed > 0) {
       LOG.warn("closing {} subscribers, which may have missed a message: {}", closed, reason);
     }

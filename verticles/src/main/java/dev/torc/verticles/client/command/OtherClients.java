@@ -107,11 +107,14 @@ public final class OtherClients {
   /** The node that has the connection of a redirect must listen for its invalidations before the first one. */
   public void onQuestion(PeerMessage.Notice notice) {
     var question = ClientsCodec.question(notice.text());
-    var answer = perform(question, Optional.empty());
-    if (!(question.command() instanceof ConnectionCommand.ClientTracking) || answer.found() == 0
-        || node.notifications().broadcast().listens(Message.Kind.INVALIDATION.bit(),
-            () -> context.runOnContext(nothing -> onQuestion(notice)))) {
-      Polls.answer(notice, ClientsCodec.encode(answer), node.shared());
+    Consumer<Answer> reply = answer -> Polls.answer(notice, ClientsCodec.encode(answer), node.shared());
+    if (!(question.command() instanceof ConnectionCommand.ClientTracking tracking)) {
+      reply.accept(perform(question, Optional.empty()));
+    } else if (!clients.redirects().onNamed(tracking.redirect(), question.owner(), Polls.asker(notice))) {
+      reply.accept(new Answer(0, 0));
+    } else if (node.notifications().broadcast().listens(Message.Kind.INVALIDATION.bit(),
+        () -> reply.accept(new Answer(1, 0)))) {
+      reply.accept(new Answer(1, 0));
     }
   }
 
@@ -134,8 +137,6 @@ public final class OtherClients {
         clients.unpause();
         yield new Answer(0, 0);
       }
-      case ConnectionCommand.ClientTracking tracking ->
-        new Answer(clients.redirects().onNamed(tracking.redirect(), question.owner()) ? 1 : 0, 0);
       default -> throw new IllegalArgumentException("it concerns no other connection: " + question.command());
     };
   }
@@ -158,7 +159,11 @@ public final class OtherClients {
     int killed = 0;
     for (var client : clients.all()) {
       boolean isAsking = asking.filter(client::equals).isPresent();
-      if (client.session().isMeantBy(kill, now) && !(isAsking && kill.skipMe())) {
+      // In Redis, the Sentinels are other servers.
+      boolean isSpared = isAsking
+          ? kill.skipMe()
+          : client.isSentinel() && kill.id().isEmpty() && kill.address().isEmpty() && kill.user().isEmpty();
+      if (client.session().isMeantBy(kill, now) && !isSpared) {
         killed++;
         if (isAsking) {
           client.end();

@@ -53,6 +53,9 @@ public final class PubSubCommands {
 
   /** As {@link CommandHandler#mayListen}. */
   public boolean mayListen(Command command, ClientConnection connection, Runnable later) {
+    if (command instanceof PubSubCommand.Unsubscribe || command instanceof ConnectionCommand.Reset) {
+      return broadcast.hasDelivered(later);
+    }
     int kinds = switch (command) {
       case PubSubCommand.Subscribe subscribe -> Channels.kindsOf(subscribe);
       case ConnectionCommand.Monitor _ when !connection.isClusterClient() -> Message.Kind.COMMAND.bit();

@@ -72,10 +72,11 @@ public final class Channels {
 
   /** The {@link Message.Kind kinds of messages} that the command asks for. */
   public static int kindsOf(PubSubCommand.Subscribe command) {
-    return kindsOf(command.kind())
-        | (command.names().stream().anyMatch(name -> mayGetEvents(command.kind(), name))
-            ? Message.Kind.EVENT.bit()
-            : 0);
+    return command.names().stream().mapToInt(name -> kindsOf(command.kind(), name)).reduce(0, (all, its) -> all | its);
+  }
+
+  private static int kindsOf(Kind kind, Bytes name) {
+    return kindsOf(kind) | (mayGetEvents(kind, name) ? Message.Kind.EVENT.bit() : 0);
   }
 
   public static int kindsOf(Kind kind) {
@@ -169,9 +170,10 @@ public final class Channels {
     }
   }
 
-  /** The clients that listen to any name. */
-  Stream<ClientConnection> clients() {
-    return listeners.values().stream().flatMap(names -> names.values().stream()).flatMap(Set::stream);
+  /** The clients that listen for one of these kinds of messages. */
+  Stream<ClientConnection> clients(int kinds) {
+    return Stream.of(Kind.values()).flatMap(kind -> listeners.get(kind).entrySet().stream()
+        .filter(name -> (kinds & kindsOf(kind, name.getKey())) != 0).flatMap(name -> name.getValue().stream()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.broadcast.Message;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.TransactionCommand;
@@ -10,6 +11,7 @@ import dev.torc.verticles.client.memory.Quotas;
 import dev.torc.verticles.client.socket.AcceptGate;
 import java.security.SecureRandom;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -18,7 +20,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /** The connections of all clients of the node, over all event loops. */
 public final class ClientRegistry {
@@ -112,10 +113,13 @@ public final class ClientRegistry {
     return redirects;
   }
 
-  /** Closes all connections that get messages of other nodes, and returns their number. */
-  public long disconnectSubscribers() {
-    return Stream.of(channels.clients(), monitors.ofCluster().stream(), redirects.named().stream())
-        .flatMap(clients -> clients).distinct().toList().stream().mapToLong(it -> channels.expel(it) ? 1 : 0).sum();
+  /** Closes the connections that listen for one of these kinds of messages, and returns their number. */
+  public long disconnectSubscribers(int kinds) {
+    var closed = new HashSet<>(channels.clients(kinds).toList());
+    closed.addAll((kinds & Message.Kind.COMMAND.bit()) == 0 ? List.of() : monitors.ofCluster());
+    closed.addAll((kinds & Message.Kind.INVALIDATION.bit()) == 0 ? List.of() : redirects.named());
+    closed.removeIf(client -> !channels.expel(client));
+    return closed.size();
   }
 
   public Census census() {

@@ -81,6 +81,8 @@ final class CommandDispatch {
   private int keysInProgress;
   /** A command that waits for the end of CLIENT PAUSE, or for other nodes. Until then nothing else is read. */
   private List<Bytes> held;
+  /** Whether that command has waited for the other nodes already. */
+  private boolean isCleared;
   /** A command such as SUBSCRIBE that waits for the earlier ones, because they may send messages; null if none does. */
   private List<Bytes> deferred;
   /** The command whose reply comes before the next command is read; null if there is none. */
@@ -270,17 +272,25 @@ final class CommandDispatch {
       deferred = words;
       return true;
     }
-    long millis = loop.clients().mayBePaused()
+    long millis = loop.clients().mayBePaused() && !connection.isSentinel()
         ? loop.clients().pausedMillis(spec, command, transaction, SystemClock.steadyWallMillis())
         : 0;
     if (millis > 0) {
       held = words;
       loop.later(Math.min(millis, LONGEST_TIMER_MILLIS), connection::onPauseEnd);
-    } else if (CommandHandler.changesMessages(command)
-        && !loop.handler().mayListen(command, connection, connection::onUnpaused)) {
+    } else if (CommandHandler.changesMessages(command) && !isCleared
+        && !loop.handler().mayListen(command, connection, () -> loop.run(() -> onCleared(words)))) {
       held = words;
     }
+    isCleared = false;
     return held != null;
+  }
+
+  private void onCleared(List<Bytes> words) {
+    if (words.equals(held)) {
+      isCleared = true;
+      connection.onPauseEnd();
+    }
   }
 
   private ReplyMode takeReplyMode() {

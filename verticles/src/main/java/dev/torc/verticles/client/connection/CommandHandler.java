@@ -26,9 +26,10 @@ public interface CommandHandler {
   void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply);
 
   /**
-   * Whether the other nodes know that a client of this one listens for the messages that the command asks for.
+   * Whether a command that {@link #changesMessages} may run. SUBSCRIBE waits until the other nodes know that this one
+   * listens. UNSUBSCRIBE waits for the messages that this node holds back.
    *
-   * @param later otherwise follows on any thread, when the command may be tried again
+   * @param later otherwise follows on any thread, when the command may run
    */
   default boolean mayListen(Command command, ClientConnection connection, Runnable later) {
     return true;

@@ -26,6 +26,8 @@ public final class Monitors {
   private final CopyOnWriteArrayList<ClientConnection> clients = new CopyOnWriteArrayList<>();
   /** Null while no other node has a monitor. */
   private volatile Consumer<Message> others;
+  /** What the present monitors have been told. */
+  private volatile List<String> unreachable = List.of();
 
   Monitors(Channels channels) {
     this.channels = channels;
@@ -33,6 +35,7 @@ public final class Monitors {
 
   void add(ClientConnection client) {
     clients.addIfAbsent(client);
+    unreachable = List.of();
   }
 
   void remove(ClientConnection client) {
@@ -58,15 +61,26 @@ public final class Monitors {
 
   /** @param source the address of a client, or {@code lua} */
   public void show(int database, String source, ShownCommand shown) {
-    long micros = SystemClock.wallMicros();
-    var line = new StringBuilder().append(micros / 1_000_000).append('.')
-        .append(Long.toString(1_000_000 + micros % 1_000_000).substring(1)).append(" [")
-        .append(database).append(' ').append(source).append(']');
+    var head = head(database, source);
     if (others instanceof Consumer<Message> outlet) {
-      outlet.accept(new Message(Message.Kind.COMMAND, Bytes.of(line.toString()),
+      outlet.accept(new Message(Message.Kind.COMMAND, Bytes.of(head),
           new ByteWriter(64).all(shown.words(), (word, out) -> out.bytes(word)).bool(shown.isCut()).finish()));
     }
-    show(line.toString(), shown, clients);
+    show(head, shown, clients);
+  }
+
+  private static String head(int database, String source) {
+    long micros = SystemClock.wallMicros();
+    return micros / 1_000_000 + "." + Long.toString(1_000_000 + micros % 1_000_000).substring(1) + " [" + database + " "
+        + source + "]";
+  }
+
+  /** Each of these nodes is named once, in a line that clients can parse. */
+  public void onUnreachable(List<String> nodes) {
+    var known = unreachable;
+    unreachable = nodes;
+    nodes.stream().filter(node -> !known.contains(node)).forEach(node -> show(head(0, "0.0.0.0:0"),
+        new ShownCommand(List.of(Bytes.of("ECHO"), Bytes.of("unreachable:" + node)), false), ofCluster()));
   }
 
   /** A command of another node. */

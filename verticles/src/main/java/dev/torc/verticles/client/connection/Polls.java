@@ -9,6 +9,7 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Vertx;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +63,8 @@ public final class Polls {
 
   /** By their first ids. */
   private final NavigableMap<Long, Poll> open = new TreeMap<>();
-  private long nextId = 1;
+  /** An answer to an earlier process must not count. */
+  private long nextId = new SecureRandom().nextLong(Long.MAX_VALUE / 2);
 
   /** The result is completed on any thread, and never fails. */
   public CompletableFuture<Answers> ask(Question question, SharedView shared) {
@@ -101,6 +103,10 @@ public final class Polls {
     open.put(nextId, poll);
     nextId += poll.answers.length;
     return open.lastKey();
+  }
+
+  public static NodeId asker(PeerMessage.Notice question) {
+    return new NodeId(new ByteReader(question.name().array()).i64());
   }
 
   /** Answers the question of another node. */

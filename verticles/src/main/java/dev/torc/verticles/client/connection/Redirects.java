@@ -2,6 +2,7 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.path.request.Identity;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
@@ -24,13 +25,15 @@ public final class Redirects {
 
   /** Sends a message to all nodes. */
   public interface Outlet {
-    /** @param isReceived learns on any thread whether a connection has got it */
+    /** @param isReceived gets false on any thread if no node has the connection */
     void send(Message message, Consumer<Boolean> isReceived);
   }
 
+  /** A connection of this node that a client of another one has named. */
+  private record Named(long id, NodeId by) {}
+
   private final ClientRegistry clients;
-  /** The ids of the connections of this node that a client of another one has named. */
-  private final Set<Long> named = ConcurrentHashMap.newKeySet();
+  private final Set<Named> named = ConcurrentHashMap.newKeySet();
   private volatile Outlet outlet = (message, isReceived) -> isReceived.accept(false);
 
   Redirects(ClientRegistry clients) {
@@ -51,18 +54,24 @@ public final class Redirects {
   }
 
   /** A client of another node names a connection. Returns whether this node has it. */
-  public boolean onNamed(long id, Optional<Bytes> owner) {
+  public boolean onNamed(long id, Optional<Bytes> owner, NodeId by) {
     boolean isHere = find(id, owner).isPresent();
     if (isHere) {
-      named.add(id);
+      named.add(new Named(id, by));
     }
     return isHere;
   }
 
   /** The open connections that clients of other nodes have named. */
   public List<ClientConnection> named() {
-    named.removeIf(id -> clients.find(id).isEmpty());
-    return named.stream().flatMap(id -> clients.find(id).stream()).toList();
+    named.removeIf(it -> clients.find(it.id).isEmpty());
+    return named.stream().flatMap(it -> clients.find(it.id).stream()).toList();
+  }
+
+  /** Invalidates everything for the connections that clients of this node have named. */
+  public void onSilent(NodeId node) {
+    named.stream().filter(it -> it.by.equals(node)).flatMap(it -> clients.find(it.id).stream())
+        .forEach(to -> to.loop().run(() -> deliver(to, Optional.empty(), () -> {})));
   }
 
   /**
