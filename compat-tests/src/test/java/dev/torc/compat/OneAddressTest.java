@@ -58,7 +58,8 @@ class OneAddressTest {
   @Test
   void invalidationsAreRedirectedToAnotherNode() {
     other.call("SUBSCRIBE", "__redis__:invalidate");
-    assertThat(atClusterPort.call("CLIENT", "TRACKING", "ON", "REDIRECT", id)).isInstanceOf(RespSocket.ErrorReply.class);
+    assertThat(atClusterPort.call("CLIENT", "TRACKING", "ON", "REDIRECT", id))
+        .isInstanceOf(RespSocket.ErrorReply.class);
     assertThat(asking.call("CLIENT", "TRACKING", "ON", "REDIRECT", id)).isEqualTo("OK");
     asking.call("GET", "one-address:cached");
     asking.call("SET", "one-address:cached", "new");
@@ -73,7 +74,8 @@ class OneAddressTest {
     assertThat(other.call("MONITOR")).isEqualTo("OK");
     asking.call("EVAL", "return redis.call('GET', KEYS[1])", "1", "one-address:shown");
 
-    assertThat(Stream.generate(() -> other.read().toString()).filter(line -> line.contains("one-address:shown")).limit(2))
+    assertThat(
+        Stream.generate(() -> other.read().toString()).filter(line -> line.contains("one-address:shown")).limit(2))
         .satisfiesExactly(eval -> assertThat(eval).contains(asking.localAddress() + "] \"EVAL\""),
             get -> assertThat(get).contains("[0 lua] \"GET\""));
   }

@@ -473,7 +473,8 @@ public final class Broadcast {
     }
     settle(now);
     // A predecessor may be among the own announcements.
-    order.release((open.isEmpty() ? now.steadyMillis() : open.peek().sinceMillis) - CommitOrder.HOLD_MILLIS - 2 * farthestMillis(), now);
+    order.release((open.isEmpty() ? now.steadyMillis() : open.peek().sinceMillis) - CommitOrder.HOLD_MILLIS
+        - 2 * farthestMillis(), now);
   }
 
   private void onEvent(Moment now) {

@@ -65,7 +65,8 @@ final class Inbox {
   /**
    * Returns the receivers of the messages that are new.
    *
-   * @param isDelivered false for an own announcement whose client gets an error, because this node may lack earlier ones
+   * @param isDelivered false for an own announcement whose client gets an error, because this node may lack earlier
+   *   ones
    */
   List<Envelope.Count> take(StreamPart part, boolean isOwn, Predicate<Announcement> isDelivered, Moment now) {
     expect(part.first(), now);

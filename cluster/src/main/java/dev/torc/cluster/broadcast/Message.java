@@ -26,7 +26,9 @@ public record Message(Kind kind, Bytes name, Bytes text) {
     }
 
     /** Whether the sender learns the number of receivers. */
-    boolean isCounted() { return this != EVENT && this != COMMAND; }
+    boolean isCounted() {
+      return this != EVENT && this != COMMAND;
+    }
   }
 
   public static Message of(PubSubCommand.Publish publish) {

@@ -124,7 +124,8 @@ final class Receiver {
   }
 
   boolean isOverdue(Moment now) {
-    return !isLate && owes() && now.steadyMillis() - silentSinceMillis >= limitMillis() + largestBytes / BYTES_PER_MILLI;
+    return !isLate && owes()
+        && now.steadyMillis() - silentSinceMillis >= limitMillis() + largestBytes / BYTES_PER_MILLI;
   }
 
   boolean wasHeardLately(Moment now) {

@@ -23,7 +23,9 @@ public final class Reception {
   }
 
   /** False if a subscriber may lack a message, and stay connected. The client must get an error then. */
-  public boolean isCertain() { return isCertain; }
+  public boolean isCertain() {
+    return isCertain;
+  }
 
   public void add(int message, int count, boolean isOwn) {
     if (message < receivers.length) {

@@ -132,7 +132,8 @@ public sealed interface PeerMessage {
 
     /** Whether notices with such subjects arrive in their order, and wait for room on their link. */
     public boolean keepsOrder() {
-      return this == ENVELOPE || this == COUNTED || this == CHANNEL || this == SHARD || this == KEY || this == ADDED || this == ENTRIES;
+      return this == ENVELOPE || this == COUNTED || this == CHANNEL || this == SHARD || this == KEY || this == ADDED
+          || this == ENTRIES;
     }
   }
 

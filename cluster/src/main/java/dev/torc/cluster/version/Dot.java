@@ -19,7 +19,8 @@ public record Dot(long actor, long hlc) implements Comparable<Dot> {
    */
   public static final long ENTRIES = 0x7374_7265_616d_7321L;
   /**
-   * Stamps no value. Its entry in a key's vector marks the last commit that had messages or events. No replica draws it.
+   * Stamps no value. Its entry in a key's vector marks the last commit that had messages or events. No replica draws
+   * it.
    */
   public static final long ANNOUNCED = 0x616e_6e6f_756e_6365L;
 

@@ -47,7 +47,9 @@ public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest
   }
 
   /** For a transaction: whether it has run. */
-  public boolean isArray() { return reply.at(0) == '*' && reply.at(1) != '-'; }
+  public boolean isArray() {
+    return reply.at(0) == '*' && reply.at(1) != '-';
+  }
 
   /** Whether subscribers or waiting clients may have to learn of it. */
   public boolean hasNews() {

@@ -18,11 +18,10 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * A cluster grows from one node to three and to five, while the clients of a {@link OneServerWorkload} and
- * the {@link OneServerListeners} use it. At each
- * size it has a kill and a power cut of all nodes. With several nodes it also has slow links while slots move, and a
- * partition. Each fault lasts until it has shown its effect, and the clients have had further results.
- * {@code -Doneserver.seed=N} draws other commands and victims.
+ * A cluster grows from one node to three and to five, while the clients of a {@link OneServerWorkload} and the
+ * {@link OneServerListeners} use it. At each size it has a kill and a power cut of all nodes. With several nodes it
+ * also has slow links while slots move, and a partition. Each fault lasts until it has shown its effect, and the
+ * clients have had further results. {@code -Doneserver.seed=N} draws other commands and victims.
  */
 final class OneServerRun {
   private static final long SEED = Long.getLong("oneserver.seed", 1);

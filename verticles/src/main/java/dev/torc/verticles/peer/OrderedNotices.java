@@ -15,8 +15,9 @@ import java.util.function.Supplier;
  * connection waits here, and later ones wait behind it. They count as published, so publishers slow down meanwhile.
  *
  * <p>
- * A frozen or slow peer must not stop the publishers. While no notice leaves, those that wait do not count. If a notice has waited for two seconds and some round trips, all
- * that wait are dropped. Further ones then wait only after the connection has drained.
+ * A frozen or slow peer must not stop the publishers. While no notice leaves, those that wait do not count. If a notice
+ * has waited for two seconds and some round trips, all that wait are dropped. Further ones then wait only after the
+ * connection has drained.
  */
 final class OrderedNotices {
   private static final long STALLED_NANOS = 2_000_000_000L;

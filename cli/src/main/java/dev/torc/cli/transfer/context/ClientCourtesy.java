@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Finds out whether other clients use the cluster. It keeps asking for the list of connections. While they do,
- * an import has one small request open at a time, and pauses for as long as that has taken.
+ * Finds out whether other clients use the cluster. It keeps asking for the list of connections. While they do, an
+ * import has one small request open at a time, and pauses for as long as that has taken.
  */
 public final class ClientCourtesy implements AutoCloseable {
   public static final int TIMES_SMALLER = 10;

@@ -526,7 +526,9 @@ public final class Line extends CommandScope {
     }
   }
 
-  /** A request with an id may be repeated for its kept result, so an error would not last. A read is never uncertain. */
+  /**
+   * A request with an id may be repeated for its kept result, so an error would not last. A read is never uncertain.
+   */
   private void announce(List<Place> sent, List<ProgramResult> results) {
     var messages = new CommitMessages(sender.requests);
     var announcing = new ArrayList<Place>();

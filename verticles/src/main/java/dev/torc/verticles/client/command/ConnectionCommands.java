@@ -69,9 +69,12 @@ public final class ConnectionCommands {
       case ConnectionCommand.ClientSetInfo info when isTooLong(info.value()) -> NAME_TOO_LONG;
       case ConnectionCommand.ClientSetInfo info -> setInfo(info, session);
       case ConnectionCommand.ClientInfo info -> new RespValue.Verbatim(connection.line() + "\n");
-      case ConnectionCommand.ClientList _,ConnectionCommand.ClientKill _,ConnectionCommand.ClientPause _,
-          ConnectionCommand.ClientUnblock _,ConnectionCommand.ClientUnpause _,ConnectionCommand.ClientTracking _ ->
-        throw new IllegalArgumentException("it waits for the other nodes");
+      case ConnectionCommand.ClientList _ -> throw waitsForOthers();
+      case ConnectionCommand.ClientKill _ -> throw waitsForOthers();
+      case ConnectionCommand.ClientPause _ -> throw waitsForOthers();
+      case ConnectionCommand.ClientUnblock _ -> throw waitsForOthers();
+      case ConnectionCommand.ClientUnpause _ -> throw waitsForOthers();
+      case ConnectionCommand.ClientTracking _ -> throw waitsForOthers();
       case ConnectionCommand.ClientNoEvict noEvict -> ok(() -> session.noEvict(noEvict.on()));
       case ConnectionCommand.ClientNoTouch noTouch -> ok(() -> session.noTouch(noTouch.on()));
       case ConnectionCommand.ClientReply mode -> RespValue.OK;
@@ -82,6 +85,10 @@ public final class ConnectionCommands {
       case ConnectionCommand.ClientGetRedir redirect -> RespValue.integer(connection.tracker().redirect());
       case ConnectionCommand.ClientTrackingInfo info -> connection.tracker().info();
     };
+  }
+
+  private static IllegalArgumentException waitsForOthers() {
+    return new IllegalArgumentException("it waits for the other nodes");
   }
 
   private static RespValue ok(Runnable change) {

@@ -186,7 +186,8 @@ public final class OtherClients {
       case ConnectionCommand.ClientKill kill when kill.oldForm() ->
         result.found() == 0 ? RespValue.error(Errors.NO_SUCH_CLIENT) : RespValue.OK;
       case ConnectionCommand.ClientKill _ -> RespValue.integer(result.found());
-      case ConnectionCommand.ClientUnblock _ when !isWhole -> unreachable(result, "one of them may have the connection");
+      case ConnectionCommand.ClientUnblock _ when !isWhole ->
+        unreachable(result, "one of them may have the connection");
       case ConnectionCommand.ClientUnblock _ ->
         RespValue.integer(result.answers.stream().mapToLong(Answer::changed).sum());
       default -> isWhole ? RespValue.OK : unreachable(result, "the command is in force at the other nodes");

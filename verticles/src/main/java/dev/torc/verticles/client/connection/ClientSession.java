@@ -172,7 +172,8 @@ public final class ClientSession {
   /** Whether it matches all filters of CLIENT KILL. */
   public boolean isMeantBy(ConnectionCommand.ClientKill kill, long nowMillis) {
     return kill.id().orElse(id) == id && kill.type().map(type()::equals).orElse(true)
-        && kill.address().map(address::equals).orElse(true) && kill.localAddress().map(localAddress::equals).orElse(true)
+        && kill.address().map(address::equals).orElse(true)
+        && kill.localAddress().map(localAddress::equals).orElse(true)
         && kill.user().map(identity().user().name()::equals).orElse(true)
         && (kill.maxAgeSeconds().isEmpty() || nowMillis - openedAtMillis >= kill.maxAgeSeconds().getAsLong() * 1000);
   }
@@ -212,7 +213,8 @@ public final class ClientSession {
 
   /** The line of CLIENT LIST for a node that has not answered. It has the fields that clients parse. */
   public static String lineOfUnreachable(String node) {
-    return "id=0 addr=0.0.0.0:0 laddr=0.0.0.0:0 fd=-1 name=unreachable:" + node + " age=0 idle=0 flags=N db=0 " + NOWHERE
+    return "id=0 addr=0.0.0.0:0 laddr=0.0.0.0:0 fd=-1 name=unreachable:" + node + " age=0 idle=0 flags=N db=0 "
+        + NOWHERE
         + " multi=-1 qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl=0 oll=0 omem=0 tot-mem=0 events=r cmd="
         + NO_COMMAND + " user= redir=-1 resp=2 lib-name= lib-ver=";
   }

@@ -43,7 +43,9 @@ public final class Monitors {
   }
 
   /** Whether no node has a monitor for the commands of this one. */
-  public boolean isEmpty() { return clients.isEmpty() && others == null; }
+  public boolean isEmpty() {
+    return clients.isEmpty() && others == null;
+  }
 
   /** @param outlet null if no other node has a monitor */
   public void forwardTo(Consumer<Message> outlet) {
