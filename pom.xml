@@ -68,6 +68,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <aws.version>2.61.10</aws.version>
     <hash4j.version>0.32.0</hash4j.version>
+    <re2j.version>1.8</re2j.version>
     <uplot.version>1.6.30</uplot.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -178,6 +179,11 @@
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -18,6 +18,11 @@
       <groupId>dev.torc</groupId>
       <artifactId>torc-script</artifactId>
     </dependency>
+    <dependency>
+      <!-- The regular expressions of JSON paths. As in Redis, their time is linear. -->
+      <groupId>com.google.re2j</groupId>
+      <artifactId>re2j</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

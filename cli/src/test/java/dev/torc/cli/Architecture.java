@@ -50,11 +50,11 @@ record Architecture(String root) {
    * packages on one line do not import each other. The empty name is the package itself, without the packages below it.
    */
   private static final Map<String, List<List<String>>> ORDER = Map.ofEntries(
-      Map.entry("protocol", List.of(List.of(""), List.of("resp", "binary"), List.of("rdb"), List.of("command.error"),
+      Map.entry("protocol", List.of(List.of(""), List.of("resp", "binary", "json"), List.of("rdb"), List.of("command.error"),
           List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
           List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl"))),
       Map.entry("commands",
-          List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream"), List.of("type"), List.of(""),
+          List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream", "json"), List.of("type"), List.of(""),
               List.of("program"))),
       Map.entry("script",
           List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
@@ -96,6 +96,9 @@ record Architecture(String root) {
   private static final List<String> PURE_PACKAGES = List.of("java.lang", "java.lang.annotation", "java.lang.invoke",
       "java.lang.runtime", "java.math", "java.nio.charset", "java.util", "java.util.function", "java.util.random",
       "java.util.stream");
+  /** JSON's parser and printer, and regular expressions. They only compute. */
+  private static final List<String> PURE_LIBRARIES = List.of("tools.jackson.core", "com.google.re2j");
+
   /** Threads, processes, ambient time and randomness, and collections in the order of hashes. */
   private static final List<String> IMPURE_CLASSES = List.of("java.lang.Thread", "java.lang.ThreadGroup",
       "java.lang.ThreadLocal", "java.lang.InheritableThreadLocal", "java.lang.Runnable", "java.lang.Process",
@@ -354,7 +357,7 @@ record Architecture(String root) {
     var plain = type.getBaseComponentType();
     return isBelow(plain, "protocol") || isBelow(plain, "commands") || isBelow(plain, "script")
         || isBelow(plain, "cluster") || plain.isPrimitive()
-        || PURE_CLASSES.contains(plain.getName())
+        || PURE_CLASSES.contains(plain.getName()) || PURE_LIBRARIES.stream().anyMatch(plain.getName()::startsWith)
         || PURE_PACKAGES.contains(plain.getPackageName()) && !IMPURE_CLASSES.contains(plain.getName());
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.commands;
 
+import dev.torc.commands.json.Documents;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandInput;
@@ -22,6 +23,7 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.GeoCommand;
 import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.JsonCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SetCommand;
@@ -84,6 +86,9 @@ public record CommandInterpreter(CommandLimits limits) {
   }
 
   private static RespValue reply(Command command, CommandRun run) {
+    if (!run.input().hasFormatSeven() && isOfFormatSeven(command)) {
+      run.input().needFormatSeven();
+    }
     return switch (command) {
       case DataCommand data -> new Strings(run).execute(data);
       case StrongCommand strong -> new Strings(run).execute(strong);
@@ -92,6 +97,7 @@ public record CommandInterpreter(CommandLimits limits) {
       case SortedSetCommand sorted -> new SortedSets(run).execute(sorted);
       case ListCommand list -> new Lists(run).execute(list);
       case StreamCommand stream -> new Streams(run).execute(stream);
+      case JsonCommand json -> new Documents(run).execute(json);
       case GeoCommand geo -> new GeoSets(run).execute(geo);
       case CollectionCommand.Sort sort -> new Sorts(run).sort(sort);
       case CollectionCommand.ByType query -> new AnyKeys(run).byType(query);
@@ -100,5 +106,9 @@ public record CommandInterpreter(CommandLimits limits) {
       case Command.Answered answered -> answered.reply();
       default -> throw new IllegalArgumentException(command + " needs more than keys");
     };
+  }
+
+  private static boolean isOfFormatSeven(Command command) {
+    return command instanceof JsonCommand;
   }
 }

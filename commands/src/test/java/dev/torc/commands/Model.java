@@ -10,6 +10,7 @@ import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.resp.RespVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -22,6 +23,8 @@ final class Model {
 
   long nowMillis = 1_000_000;
   Segmentation segmentation = Segmentation.NEVER;
+  RespVersion version = RespVersion.RESP2;
+  boolean hasFormatSeven = true;
   private final Keyspace keyspace;
   private final CommandInterpreter interpreter;
   private final Random random = new Random(1);
@@ -47,8 +50,8 @@ final class Model {
 
   RespValue execute(List<Bytes> words) {
     var command = PARSER.parse(words);
-    var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, segmentation,
-        elements -> {}));
+    var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, version,
+        hasFormatSeven, segmentation, elements -> {}));
     events = executed.events();
     rest = executed.rest();
     return executed.reply();

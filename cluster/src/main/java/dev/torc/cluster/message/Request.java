@@ -232,7 +232,7 @@ public sealed interface Request {
     }
 
     private static boolean isString(Content content) {
-      return !content.isTombstone() && !content.isIncrement() && !content.isCollection();
+      return !content.isTombstone() && !content.isIncrement() && content.isString();
     }
 
     /** Whether it only sets a string, whatever the key holds. */

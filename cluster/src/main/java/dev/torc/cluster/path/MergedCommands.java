@@ -183,7 +183,7 @@ final class MergedCommands {
     /** Any thread may run it. Returns the next step, for the event loop. */
     private Action interpret() {
       boolean isAside = run.isLong();
-      var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false);
+      var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false, by.version());
       var result = run.run(keyspace -> interpreter.execute(command, keyspace, input));
       if (run.isLong() != isAside) {
         return this::run;

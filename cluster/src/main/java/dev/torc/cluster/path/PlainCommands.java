@@ -58,7 +58,7 @@ final class PlainCommands {
         return;
       }
       var latest = ValueReplies.latest(found, requests.loop());
-      if (latest.isEmpty() || !latest.get().content().isCollection()) {
+      if (latest.isEmpty() || latest.get().content().isString()) {
         reply.accept(ValueReplies.bulk(latest));
       } else if (latest.get().content().collection().type() == ValueType.HASH) {
         onHash.run();
@@ -94,7 +94,7 @@ final class PlainCommands {
         });
   }
 
-  /** A collection reads as nil. */
+  /** A collection or a document reads as nil. */
   private RespValue values(Outcome[] outcomes) {
     var values = new ArrayList<RespValue>(outcomes.length);
     for (var outcome : outcomes) {
@@ -103,7 +103,7 @@ final class PlainCommands {
       }
       values.add(
           ValueReplies.bulk(ValueReplies.latest((Outcome.Found) outcome, requests.loop())
-              .filter(it -> !it.content().isCollection())));
+              .filter(it -> it.content().isString())));
     }
     return RespValue.array(values);
   }

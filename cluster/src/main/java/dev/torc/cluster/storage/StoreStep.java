@@ -402,7 +402,7 @@ public sealed interface StoreStep
     private Applied count(long actor, StoredRecord current, Stamper at) {
       long wall = at.now().wallMillis();
       var held = current.latestLive(wall).map(Sibling::content);
-      if (held.filter(Content::isCollection).isPresent()) {
+      if (held.filter(it -> !it.isString()).isPresent()) {
         return refused(current, StoreAnswer.Cause.WRONG_TYPE,
             held.get().hasSegments() ? Errors.NOT_AN_INTEGER : Errors.WRONG_TYPE);
       }

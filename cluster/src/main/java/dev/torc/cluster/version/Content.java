@@ -28,13 +28,14 @@ public record Content(boolean isTombstone, Payload payload, long expiresAtMillis
     if (isTombstone && payload.size() != 0 || expiresAtMillis < 0) {
       throw new IllegalArgumentException("a tombstone with a value, or a negative expiry: " + expiresAtMillis);
     }
-    if (collection.type() != ValueType.STRING && payload.size() != 0) {
+    if (!collection.type().isWhole() && payload.size() != 0) {
       throw new IllegalArgumentException("a collection with a value of its own");
     }
     if (counter.isCount() && (isTombstone || collection.type() != ValueType.STRING)) {
       throw new IllegalArgumentException("a count in a tombstone or a collection");
     }
     payload = counter.isCount() ? counter.text() : payload;
+    collection = isTombstone && collection.type() == ValueType.JSON ? collection.ended(VersionVector.EMPTY) : collection;
     collection = collection.equals(CollectionState.NOTHING) ? CollectionState.NOTHING : collection;
     counter = counter.equals(Counter.NONE) ? Counter.NONE : counter;
   }
@@ -53,6 +54,12 @@ public record Content(boolean isTombstone, Payload payload, long expiresAtMillis
 
   public static Content of(Bytes value, long expiresAtMillis) {
     return new Content(false, value, expiresAtMillis);
+  }
+
+  /** A string or a document. */
+  public static Content of(ValueType type, Bytes value, long expiresAtMillis) {
+    return new Content(false, value, expiresAtMillis,
+        type == ValueType.STRING ? CollectionState.NOTHING : CollectionState.of(type));
   }
 
   static Content of(Counter counter, long expiresAtMillis) {
@@ -84,7 +91,7 @@ public record Content(boolean isTombstone, Payload payload, long expiresAtMillis
 
   /** The value as an integer. An outline never lacks the bytes of one. */
   public OptionalLong number() {
-    return payload instanceof Bytes text ? Decimal.parse(text) : OptionalLong.empty();
+    return payload instanceof Bytes text && !isDocument() ? Decimal.parse(text) : OptionalLong.empty();
   }
 
   public Content with(Payload other) {
@@ -93,7 +100,17 @@ public record Content(boolean isTombstone, Payload payload, long expiresAtMillis
 
   /** Whether the key has elements and no string, or had them until the last one was deleted. */
   public boolean isCollection() {
-    return collection.type() != ValueType.STRING;
+    return !collection.type().isWhole();
+  }
+
+  /** Whether the value is JSON. It is replicated as a string is, but commands on strings refuse it. */
+  public boolean isDocument() {
+    return collection.type() == ValueType.JSON;
+  }
+
+  /** Whether commands on strings may use {@link #value}. */
+  public boolean isString() {
+    return collection.type() == ValueType.STRING;
   }
 
   /** Whether this is a string whose bytes are in the elements of its key. */

@@ -7,7 +7,7 @@ import dev.torc.protocol.collection.ValueType;
 /**
  * A key without its elements.
  *
- * @param payload of a string; empty for a collection
+ * @param payload of a string or a document; empty for a collection
  * @param expiresAtMillis {@link #NEVER} if the key does not expire
  */
 public record Root(ValueType type, Payload payload, long expiresAtMillis) {

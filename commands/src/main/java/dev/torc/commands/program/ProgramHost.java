@@ -33,8 +33,8 @@ public interface ProgramHost {
     return Segmentation.NEVER;
   }
 
-  /** Whether all members keep room for the merge of a large batch. Otherwise a large removal runs in parts. */
-  default boolean maySpill() {
+  /** Whether all members have format 7. Otherwise a large removal runs in parts, and newer commands are refused. */
+  default boolean hasFormatSeven() {
     return true;
   }
 

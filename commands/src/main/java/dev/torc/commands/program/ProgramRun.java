@@ -28,6 +28,7 @@ import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.resp.RespVersion;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.host.End;
 import java.util.ArrayList;
@@ -88,6 +89,7 @@ final class ProgramRun {
   /** Of the last script that has begun; null before. */
   private String sha1;
   private long scriptsEndNanos;
+  private RespVersion versionOfScript = RespVersion.RESP2;
   private long resultBytes;
   private int database;
   private int step;
@@ -214,7 +216,7 @@ final class ProgramRun {
     if (program.work() instanceof Program.Part) {
       return CommandLimits.Parts.SMALL;
     }
-    return setting.host.maySpill() ? CommandLimits.Parts.NONE : CommandLimits.Parts.OF_FORMAT_SIX;
+    return setting.host.hasFormatSeven() ? CommandLimits.Parts.NONE : CommandLimits.Parts.OF_FORMAT_SIX;
   }
 
   /** Runs a command of a transaction or a script. */
@@ -247,7 +249,8 @@ final class ProgramRun {
   }
 
   /** A script calls this command. It is shown also if the script fails later. */
-  void onCall(CommandSpec spec, List<Bytes> words) {
+  void onCall(CommandSpec spec, List<Bytes> words, RespVersion version) {
+    versionOfScript = version;
     if (setting.trace.isPresent()) {
       setting.trace.get().add(database, spec, words);
     }
@@ -261,8 +264,9 @@ final class ProgramRun {
   private CommandInput input(boolean isInScript) {
     long room = writtenLimit(program.work() instanceof Program.Words || program.work() instanceof Program.Part)
         - (keyspace.writtenBytes() - firstBytes);
-    return new CommandInput(database, setting.nowMillis, random, isInScript, setting.host.segmentation().within(room),
-        this::onStore);
+    return new CommandInput(database, setting.nowMillis, random, isInScript,
+        isInScript ? versionOfScript : program.version(), setting.host.hasFormatSeven(),
+        setting.host.segmentation().within(room), this::onStore);
   }
 
   private void onStore(int elements) {

@@ -23,21 +23,21 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
       ScriptHost {
   @Override
   public RespValue call(List<Bytes> words, RespVersion version) {
-    return call(words, true);
+    return call(words, version, true);
   }
 
   @Override
   public RespValue callForEffect(List<Bytes> words, RespVersion version) {
-    return call(words, false);
+    return call(words, version, false);
   }
 
-  private RespValue call(List<Bytes> words, boolean usesReply) {
+  private RespValue call(List<Bytes> words, RespVersion version, boolean usesReply) {
     var spec = CommandTable.find(words);
     var refusal = refusal(spec, words);
     if (refusal != null) {
       return RespValue.error(refusal);
     }
-    run.onCall(spec, words);
+    run.onCall(spec, words, version);
     var command = setting.parser().parse(words);
     if (command instanceof PubSubCommand.Publish publish) {
       if (isReadOnly) {

@@ -139,6 +139,11 @@ public final class CommandRun {
     return ofType(whole(key(name), read(key(name))), ValueType.STRING);
   }
 
+  /** @param root what {@link #find} or {@link #read} has returned */
+  public static Optional<Root> document(Optional<Root> root) {
+    return ofType(root, ValueType.JSON);
+  }
+
   /** A string in segments as a whole one. Any other key stays as {@link #find} has returned it. */
   public Optional<Root> whole(KeyName key, Optional<Root> root) {
     return root.isPresent() && root.get().type() == ValueType.SEGMENTS
@@ -210,7 +215,7 @@ public final class CommandRun {
   public void replace(KeyName key, Optional<Root> old, Root root) {
     if (old.isEmpty()) {
       events.add(new KeyspaceEvent('n', "new", key));
-    } else if (old.get().type() != ValueType.STRING || root.type() != ValueType.STRING) {
+    } else if (!old.get().type().isWhole() || !root.type().isWhole()) {
       keyspace.remove(key);
     }
     keyspace.put(key, root);

@@ -32,6 +32,7 @@ public record KeyspaceEvent(char letter, String name, KeyName key) {
       case SORTED_SET -> 'z';
       case LIST -> 'l';
       case STREAM -> 't';
+      case JSON -> 'd';
     };
   }
 }

@@ -47,7 +47,7 @@ public record AnyKeys(CommandRun run) {
   public RespValue encoding(Bytes key) {
     return run.read(run.key(key)).map(root -> RespValue.bulk(switch (root.type()) {
       case STRING -> DataCommand.ObjectEncoding.of(root.payload());
-      case SEGMENTS -> "raw";
+      case SEGMENTS, JSON -> "raw";
       case HASH, SET -> "hashtable";
       case SORTED_SET -> "skiplist";
       case LIST -> "quicklist";
@@ -62,7 +62,7 @@ public record AnyKeys(CommandRun run) {
       return RespValue.NIL;
     }
     long bytes = (long) RECORD_BYTES + name.size() + root.get().payload().size();
-    if (root.get().type() != ValueType.STRING) {
+    if (!root.get().type().isWhole()) {
       var collection = run.collection(run.key(name), root, root.get().type());
       var sample = collection.withoutValues().scan(0, SAMPLED).items();
       bytes += sample.stream().mapToLong(it -> (long) RECORD_BYTES + it.name().size() + it.payload().size()).sum()
@@ -154,6 +154,9 @@ public record AnyKeys(CommandRun run) {
     if (root.type().isString()) {
       createAnew(to, run.anyString(from, Optional.of(root)).all(), root.expiresAtMillis());
       run.keyspace().copySiblings(from, to);
+    } else if (root.type().isWhole()) {
+      createAnew(to, new Root(root.type(), root.value(), root.expiresAtMillis()));
+      run.keyspace().copySiblings(from, to);
     } else {
       var source = run.collection(from, Optional.of(root), root.type());
       run.checkElements(source.count());
@@ -166,6 +169,12 @@ public record AnyKeys(CommandRun run) {
     run.input().onStore().accept(elements.size());
     clear(key);
     run.create(key, root).addAll(elements);
+  }
+
+  /** The same for a document. */
+  void createAnew(KeyName key, Root root) {
+    clear(key);
+    run.replace(key, root);
   }
 
   /** The same for a string. */

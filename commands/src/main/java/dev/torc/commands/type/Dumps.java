@@ -12,6 +12,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedDocument;
 import dev.torc.protocol.rdb.DumpedElement;
 import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.resp.RespValue;
@@ -19,6 +20,8 @@ import java.util.List;
 
 /** DUMP and RESTORE. */
 public record Dumps(CommandRun run) {
+  private static final int PARSED_BYTES_PER_UNIT = 32;
+
   public RespValue dump(Bytes name) {
     var root = run.whole(run.key(name), run.read(run.key(name)));
     if (root.isEmpty()) {
@@ -27,6 +30,9 @@ public record Dumps(CommandRun run) {
     var type = root.get().type();
     if (type == ValueType.STRING) {
       return RespValue.bulk(DumpPayload.of(root.get().value()));
+    }
+    if (type == ValueType.JSON) {
+      return RespValue.bulk(DumpPayload.of(new DumpedDocument(root.get().value())));
     }
     if (type == ValueType.STREAM) {
       return RespValue.bulk(DumpPayload.of(StreamDumps.dump(run, name)));
@@ -43,10 +49,17 @@ public record Dumps(CommandRun run) {
     var key = run.key(restore.key());
     CommandError.unless(restore.replace() || run.find(key).isEmpty(), Errors.BUSY_KEY);
     long expiresAtMillis = run.expiresAtMillis(restore.expiry(), Root.NEVER);
+    if (DumpPayload.isOfModule(restore.payload())) {
+      run.keyspace().onWork(restore.payload().size() / PARSED_BYTES_PER_UNIT);
+    }
     return switch (DumpPayload.read(restore.payload(), run.limits().maxValueBytes(), this::count)) {
       case DumpPayload.Content.Value value -> put(key, Root.string(value.bytes(), expiresAtMillis), List.of());
       case DumpPayload.Content.Elements dumped ->
         put(key, Root.collection(dumped.type()).expiringAt(expiresAtMillis), elements(dumped));
+      case DumpedDocument document -> {
+        run.input().needFormatSeven();
+        yield put(key, new Root(ValueType.JSON, document.text(), expiresAtMillis), List.of());
+      }
       case DumpedStream stream ->
         put(key, Root.collection(ValueType.STREAM).expiringAt(expiresAtMillis), StreamDumps.elements(run, stream));
       case DumpPayload.Content.Damaged damaged -> RespValue.error(Errors.RESTORE_CHECKSUM);
@@ -73,6 +86,8 @@ public record Dumps(CommandRun run) {
     } else {
       if (root.type() == ValueType.STRING) {
         new AnyKeys(run).createAnew(key, SparseBytes.of(root.value()), root.expiresAtMillis());
+      } else if (root.type().isWhole()) {
+        new AnyKeys(run).createAnew(key, root);
       } else {
         new AnyKeys(run).createAnew(key, root, elements);
       }

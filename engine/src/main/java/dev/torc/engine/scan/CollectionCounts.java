@@ -228,7 +228,7 @@ public final class CollectionCounts {
   /** False only if the counts of all types show that the key has no record of an element. */
   boolean mayHaveRecords(Key collection, Tables tables) throws RocksDBException {
     for (var type : TYPES) {
-      if (type != ValueType.STRING && !find(new Id(collection, type), new RecordReader(cache, tables)).isEmpty()) {
+      if (!type.isWhole() && !find(new Id(collection, type), new RecordReader(cache, tables)).isEmpty()) {
         return true;
       }
     }

@@ -9,7 +9,9 @@ public enum ValueType {
   LIST("list"),
   STREAM("stream"),
   /** A large string that is changed in place. It is stored as a collection of segments, from format 4 on. */
-  SEGMENTS("string");
+  SEGMENTS("string"),
+  /** A JSON document. It is stored as one value, from format 7 on. */
+  JSON("ReJSON-RL");
 
   private final String word;
 
@@ -19,6 +21,9 @@ public enum ValueType {
 
   /** Whether commands see a string. */
   public boolean isString() { return this == STRING || this == SEGMENTS; }
+
+  /** Whether the record of the key holds the whole value, so that there are no elements. */
+  public boolean isWhole() { return this == STRING || this == JSON; }
 
   /** As TYPE returns it, and SCAN expects it. */
   public String word() {

@@ -9,16 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Commands on the elements of hashes, sets, sorted sets, lists and streams. A key of another type answers
- * {@link Errors#WRONG_TYPE}. A key that does not exist counts as an empty collection, unless the command says
- * otherwise.
+ * Commands on the elements of hashes, sets, sorted sets, lists and streams, and on the values in documents. A key of
+ * another type answers {@link Errors#WRONG_TYPE}. A key that does not exist counts as an empty collection, unless the
+ * command says otherwise.
  *
  * <p>
  * A record that reads computes its reply from the elements that a store hands over.
  */
 public sealed interface CollectionCommand extends Command
-    permits HashCommand, SetCommand, SortedSetCommand, ListCommand, StreamCommand, GeoCommand, CollectionCommand.Sort,
-    CollectionCommand.ByType {
+    permits HashCommand, SetCommand, SortedSetCommand, ListCommand, StreamCommand, GeoCommand, JsonCommand,
+    CollectionCommand.Sort, CollectionCommand.ByType {
   /**
    * SORT, SORT_RO: the elements of a list, a set or a sorted set in another order.
    *

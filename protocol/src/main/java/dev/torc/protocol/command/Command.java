@@ -38,7 +38,7 @@ public sealed interface Command
   sealed interface OneKey extends Command
       permits DataCommand.OfOneKey, StrongCommand.OfOneKey, HashCommand, SetCommand.OfOneKey,
       SortedSetCommand.OfOneKey, ListCommand.OfOneKey, StreamCommand.OfOneKey, GeoCommand.OfMembers,
-      KvCommand.OfOneKey {
+      JsonCommand.OfOneKey, KvCommand.OfOneKey {
     Bytes key();
 
     @Override

@@ -2,6 +2,7 @@ package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.json.JsonException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -30,8 +31,8 @@ public final class DumpPayload {
   private static final long LIBRARIES_TIMES = 3;
 
   /** The content of a payload. */
-  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, Content.Damaged,
-      Content.Malformed, Content.OtherType, Content.TooLong {
+  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, DumpedDocument,
+      Content.Damaged, Content.Malformed, Content.OtherType, Content.TooLong {
     record Value(Bytes bytes) implements Content {}
 
     /**
@@ -51,7 +52,7 @@ public final class DumpPayload {
     /** The checksum is correct, but the value cannot be decoded. */
     record Malformed() implements Content {}
 
-    /** A value of a module, or a form of a later version. */
+    /** A value of a module other than JSON, or a form of a later version. */
     record OtherType() implements Content {}
 
     /** The value is larger than the caller allows. */
@@ -74,6 +75,15 @@ public final class DumpPayload {
     var out = new RdbWriter(32 * stream.entries().size());
     stream.write(out);
     return withFooter(out, VERSION);
+  }
+
+  public static Bytes of(DumpedDocument document) {
+    return withFooter(document.write(new RdbWriter(document.text().size() + 32).u8(RdbFile.MODULE_VALUE)), VERSION);
+  }
+
+  /** Whether the payload begins as that of a document, or of another type of a module. */
+  public static boolean isOfModule(Bytes payload) {
+    return payload.size() > 0 && payload.at(0) == RdbFile.MODULE_VALUE;
   }
 
   /** Whether the payload begins as that of a stream. */
@@ -154,6 +164,9 @@ public final class DumpPayload {
       if (DumpedStream.isForm(form)) {
         return DumpedStream.read(form, reader);
       }
+      if (form == RdbFile.MODULE_VALUE) {
+        return readDocument(reader, maxBytes);
+      }
       if (form != STRING) {
         return DumpedCollection.read(form, reader).<Content>map(it -> it).orElseGet(Content.OtherType::new);
       }
@@ -162,6 +175,20 @@ public final class DumpPayload {
       return new Content.Value(value);
     } catch (RdbReader.Refused refused) {
       return refused.isTooLong() ? new Content.TooLong() : new Content.Malformed();
+    }
+  }
+
+  private static Content readDocument(RdbReader reader, int maxBytes) {
+    long moduleId = reader.unsigned();
+    if (!DumpedDocument.isReadable(moduleId)) {
+      return new Content.OtherType();
+    }
+    try {
+      var document = DumpedDocument.read(moduleId, reader, maxBytes).orElseThrow();
+      reader.checkEnd();
+      return document;
+    } catch (JsonException unfit) {
+      return unfit.isTooLong() ? new Content.TooLong() : new Content.Malformed();
     }
   }
 }

@@ -9,7 +9,7 @@ import dev.torc.protocol.resp.QuotedWord;
 /**
  * A key on its way from one store to another, or a part of a large one. So no key needs to fit into memory.
  *
- * @param content a string, elements, or entries of a stream. Only the last part of a stream has its ids and groups
+ * @param content a string, a document, elements, or entries of a stream. Only the last part of a stream has its ids and groups
  */
 public record DumpedPart(Head head, DumpPayload.Content content, boolean isFirst, boolean isLast) {
   /** @param expiresAtMillis 0 for never */
@@ -48,11 +48,12 @@ public record DumpedPart(Head head, DumpPayload.Content content, boolean isFirst
     return switch (content) {
       case DumpPayload.Content.Elements collection -> collection.type();
       case DumpedStream stream -> ValueType.STREAM;
+      case DumpedDocument document -> ValueType.JSON;
       default -> ValueType.STRING;
     };
   }
 
-  /** The number of elements or entries. A string counts as one. */
+  /** The number of elements or entries. A string or a document counts as one. */
   public int count() {
     return switch (content) {
       case DumpPayload.Content.Elements collection -> collection.elements().size();
@@ -66,6 +67,7 @@ public record DumpedPart(Head head, DumpPayload.Content content, boolean isFirst
     return switch (content) {
       case DumpPayload.Content.Elements collection -> collection.elements().stream().mapToLong(DumpedPart::bytes).sum();
       case DumpedStream stream -> stream.entries().stream().mapToLong(DumpedPart::bytes).sum();
+      case DumpedDocument document -> document.text().size();
       default -> ((DumpPayload.Content.Value) content).bytes().size();
     };
   }
@@ -83,6 +85,7 @@ public record DumpedPart(Head head, DumpPayload.Content content, boolean isFirst
     return switch (content) {
       case DumpPayload.Content.Elements collection -> DumpPayload.of(collection);
       case DumpedStream stream -> DumpPayload.of(stream);
+      case DumpedDocument document -> DumpPayload.of(document);
       default -> DumpPayload.of(((DumpPayload.Content.Value) content).bytes());
     };
   }

@@ -1,6 +1,7 @@
 package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.json.JsonException;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.QuotedWord;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +25,7 @@ public final class RdbFile {
   private static final int TABLE_SIZES = 0xfb;
   private static final int EXPIRY_SECONDS = 0xfd;
   private static final int STRING = 0;
-  private static final int MODULE_VALUE = 7;
+  static final int MODULE_VALUE = 7;
   private static final int ARRAY = 28;
   private static final int HEADER_BYTES = 9;
   /** Of Redis 2.6. Earlier files have no checksum. */
@@ -73,11 +74,20 @@ public final class RdbFile {
     var file = new RdbFile(new RdbReader(payload, maxBytes), maxBytes, sink);
     file.head = head;
     try {
+      if (DumpPayload.isOfModule(payload) && isUnreadableDocument(new RdbReader(payload, maxBytes))) {
+        return false;
+      }
       return file.value(file.in.u8());
     } catch (RdbReader.Refused refused) {
       sink.onUnfit(head, "its DUMP cannot be decoded");
       return true;
     }
+  }
+
+  private static boolean isUnreadableDocument(RdbReader payload) {
+    payload.u8();
+    long id = payload.unsigned();
+    return DumpedDocument.isOfModule(id) && !DumpedDocument.isReadable(id);
   }
 
   /**
@@ -155,7 +165,7 @@ public final class RdbFile {
       case IDLE_TIME -> in.skipNumbers(1);
       case FREQUENCY -> in.u8();
       case LIBRARY -> library();
-      case MODULE_DATA -> sink.onLeftOut("the data that the module " + module() + " keeps beside keys");
+      case MODULE_DATA -> sink.onLeftOut("the data that the module " + module(in.unsigned()) + " keeps beside keys");
       case KEY_METADATA -> keyMetadata();
       default -> key(first);
     }
@@ -184,7 +194,7 @@ public final class RdbFile {
     }
     for (long left = in.size(); left > 0; left--) {
       in.little(Integer.BYTES);
-      skipModuleItems();
+      in.skipModuleItems();
     }
     sink.onLeftOut("the data that modules have attached to keys");
   }
@@ -216,7 +226,8 @@ public final class RdbFile {
       var state = DumpedStream.read(form, in, entry -> ifFits(() -> parts.add(entry)));
       ifFits(() -> parts.end(state));
     } else if (form == MODULE_VALUE) {
-      why = "Torc lacks the module type " + module();
+      long id = in.unsigned();
+      why = DumpedDocument.isOfModule(id) ? document(id) : "Torc lacks the module type " + module(id);
     } else if (form == ARRAY) {
       skipArray();
       why = "Torc lacks the type array";
@@ -228,6 +239,20 @@ public final class RdbFile {
       sink.onUnfit(head, why.isEmpty() ? tooLong(skipped, maxBytes) : why);
     }
     return true;
+  }
+
+  /** Returns why the document is unfit, or else an empty text. */
+  private String document(long id) {
+    if (!DumpedDocument.isReadable(id)) {
+      in.skipModuleItems();
+      return "its JSON has an encoding that Torc does not read. Import it from a server with --scan";
+    }
+    try {
+      DumpedDocument.read(id, in, maxBytes).ifPresent(it -> sink.onPart(new DumpedPart(head, it, true, true)));
+      return "";
+    } catch (JsonException unfit) {
+      return "its JSON is refused: " + unfit.getMessage();
+    }
   }
 
   /** Why a key with such a string is unfit. */
@@ -246,27 +271,13 @@ public final class RdbFile {
   }
 
   /** Skips the data of a module, and returns the name of its type: nine letters of six bits each. */
-  private String module() {
-    long id = in.unsigned();
+  private String module(long id) {
     var name = new StringBuilder();
     for (int shift = Long.SIZE - 6; name.length() < 9; shift -= 6) {
       name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 0x3f));
     }
-    skipModuleItems();
+    in.skipModuleItems();
     return name.toString();
-  }
-
-  /** Each item begins with its kind, and the kind 0 ends them. */
-  private void skipModuleItems() {
-    for (long kind = in.size(); kind != 0; kind = in.size()) {
-      switch ((int) Math.min(kind, Byte.MAX_VALUE)) {
-        case 1, 2 -> in.skipNumbers(1);
-        case 3 -> in.little(Float.BYTES);
-        case 4 -> in.little(Double.BYTES);
-        case 5 -> in.skipString();
-        default -> throw RdbReader.malformed();
-      }
-    }
   }
 
   /** The count, an optional place for insertions, and each item with its index and its kind. */

@@ -80,6 +80,7 @@ public final class RdbFileWriter {
     hasFieldExpiries |= firstExpiry != 0;
     write(switch (last.type()) {
       case STRING, SEGMENTS -> out.u8(0).string(head.name());
+      case JSON -> out.u8(RdbFile.MODULE_VALUE).string(head.name());
       case STREAM -> out.u8(DumpedStream.WRITTEN_FORM).string(head.name()).size(nodes);
       default -> DumpedCollection.writeCount(count, firstExpiry,
           out.u8(DumpedCollection.form(last.type(), firstExpiry)).string(head.name()));
@@ -96,6 +97,7 @@ public final class RdbFileWriter {
     switch (content) {
       case DumpPayload.Content.Value value -> out.string(value.bytes());
       case DumpPayload.Content.Elements collection -> DumpedCollection.writeElements(collection, firstExpiry, out);
+      case DumpedDocument document -> document.write(out);
       case DumpedStream stream -> DumpedStream.writeNodes(stream.nodes(), out);
       default -> throw new IllegalStateException("a part has changed in the spool: " + content);
     }

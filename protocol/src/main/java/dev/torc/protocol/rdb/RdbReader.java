@@ -192,6 +192,19 @@ final class RdbReader {
     skippedBytes = before;
   }
 
+  /** Each item of a module begins with its kind, and the kind 0 ends them. */
+  void skipModuleItems() {
+    for (long kind = size(); kind != 0; kind = size()) {
+      switch ((int) Math.min(kind, Byte.MAX_VALUE)) {
+        case 1, 2 -> skipNumbers(1);
+        case 3 -> little(Float.BYTES);
+        case 4 -> little(Double.BYTES);
+        case 5 -> skipString();
+        default -> throw malformed();
+      }
+    }
+  }
+
   void skipNumbers(int count) {
     for (int i = 0; i < count; i++) {
       unsigned();
@@ -231,7 +244,7 @@ final class RdbReader {
     return string;
   }
 
-  private void take(long size) {
+  void take(long size) {
     if (size > maxBytes || !memory.test(EACH_BYTES + size)) {
       throw new Refused(true);
     }

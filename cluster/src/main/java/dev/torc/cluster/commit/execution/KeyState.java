@@ -268,7 +268,7 @@ final class KeyState {
     if (!content.isCollection()) {
       return content.isTombstone() || hasExpiredBesideValue(content)
           ? Optional.empty()
-          : Optional.of(Root.string(payload(KeyCopy.OWN, shown.get()), content.expiresAtMillis()));
+          : Optional.of(new Root(content.collection().type(), payload(KeyCopy.OWN, shown.get()), content.expiresAtMillis()));
     }
     boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten()
         ? !content.isTombstone() || head.isBehind || survives && !isCleared()
@@ -340,8 +340,8 @@ final class KeyState {
   // ---- Writes of the key.
 
   void put(Root root) {
-    if (root.type() == ValueType.STRING) {
-      replace(Content.of(root.value(), root.expiresAtMillis()));
+    if (root.type().isWhole()) {
+      replace(Content.of(root.type(), root.value(), root.expiresAtMillis()));
     } else if (root().filter(it -> it.type() == root.type()).isPresent()) {
       var dot = new Dot(Dot.BATCHES, tick());
       var record = renewed(collection().withExpiry(root.expiresAtMillis(), nowMillis), dot);
@@ -360,7 +360,7 @@ final class KeyState {
 
   /** As {@link Keyspace#putExpiry}. Concurrent collections are one value, and so are counts. */
   void putExpiry(Root root) {
-    if (!root.type().isString() || head.record.hasCounts()) {
+    if (!(root.type().isString() || root.type().isWhole()) || head.record.hasCounts()) {
       put(root);
       return;
     }
@@ -375,7 +375,9 @@ final class KeyState {
     }
     var shown = head.record.shown().orElseThrow().dot();
     return head.record.ranked().stream().filter(it -> isLiveString(it) && !it.dot().equals(shown))
-        .map(it -> it.with(Content.of(payload(KeyCopy.OWN, it).bytes(), it.content().expiresAtMillis()))).toList();
+        .map(it -> it.with(Content.of(it.content().collection().type(), payload(KeyCopy.OWN, it).bytes(),
+            it.content().expiresAtMillis())))
+        .toList();
   }
 
   /** Gives the value that was just written these older siblings. */
@@ -775,7 +777,7 @@ final class KeyState {
         .toList();
     if (head.layer == null && (root.isPresent() || writes.isEmpty())) {
       return new MergedRun.OfKey(copy.key,
-          root.map(it -> Content.of(it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE));
+          root.map(it -> Content.of(it.type(), it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE));
     }
     long expiresAtMillis = root.map(Root::expiresAtMillis).orElse(Root.NEVER);
     boolean replaces = head.layer != null && isCleared()

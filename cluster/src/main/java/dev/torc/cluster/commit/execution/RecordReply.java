@@ -31,12 +31,12 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
     return new RecordReply(in.bool(), in.bool(), RecordCodec.read(in));
   }
 
-  /** A compare-and-swap does not replace a collection. */
+  /** A compare-and-swap does not replace a collection or a document. */
   static Bytes of(Work.OnRecord work, Key key, BatchKeyspace keyspace, long nowMillis) {
     var state = keyspace.state(key);
     var held = state.record().latestLive(nowMillis).map(Sibling::content);
     boolean isExpected = work.expected().isEmpty()
-        || (held.filter(it -> it.isCollection() && !it.hasSegments()).isEmpty()
+        || (held.filter(it -> !it.isString() && !it.hasSegments()).isEmpty()
             && holdsExactly(SegmentedValues.unmarked(work.expected().get()), state.record(), nowMillis)
             && knowsExpiry(work.expected().get(), state.record(), nowMillis));
     if (work.content().isEmpty() || !isExpected) {

@@ -161,7 +161,7 @@ public final class OrderedCoordination extends Coordination {
     var work = new Work.OnRecord(Optional.of(swap.expected()), Optional.of(swap.content()), swap.keepsExpiry());
     return onRecord(swap.key(), work, swap.levels(), 0, own, target, (reply, replicas) -> {
       var held = reply.record().latestLive(nowMillis).map(Sibling::content);
-      return held.filter(Content::isCollection).isPresent()
+      return held.filter(it -> !it.isString()).isPresent()
           ? Refusals.wrongType()
           : new Outcome.Swapped(reply.isWritten(), held.map(Content::value), SegmentedValues.contextOf(reply.record()));
     });

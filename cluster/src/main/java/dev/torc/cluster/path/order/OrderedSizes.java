@@ -5,6 +5,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.JsonCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
@@ -21,7 +22,8 @@ public final class OrderedSizes {
 
   static boolean returnsStrings(Command command) {
     return command instanceof DataCommand.Get || command instanceof DataCommand.MGet
-        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump;
+        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump
+        || command instanceof JsonCommand.Get || command instanceof JsonCommand.MGet;
   }
 
   /** Whether the reply may have what a key of any type holds. That of an increment is short. */

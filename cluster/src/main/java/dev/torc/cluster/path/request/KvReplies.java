@@ -40,7 +40,7 @@ public final class KvReplies {
 
   public static RespValue found(Key key, Level level, Outcome.Found found, long now) {
     var record = found.record();
-    if (record.latestLive(now).filter(it -> it.content().isCollection()).isPresent()) {
+    if (record.latestLive(now).filter(it -> !it.content().isString()).isPresent()) {
       return RespValue.error(Errors.WRONG_TYPE);
     }
     return found(key, record, record.latestLive(now), now, level, found);
@@ -93,7 +93,7 @@ public final class KvReplies {
         ? RespValue.integer(content.expiresAtMillis() - now)
         : NO_TTL;
     var written = RespValue.integer(Hlc.millis(sibling.dot().hlc()));
-    return live && content.isCollection()
+    return live && !content.isString()
         ? RespValue.map(VALUE, value, TTL, ttl, WRITTEN, written, TYPE,
             RespValue.bulk(content.collection().type().word()))
         : RespValue.map(VALUE, value, TTL, ttl, WRITTEN, written);

@@ -27,7 +27,9 @@ public record Summary(long count, long checksum, long nextExpiryMillis) {
   /** The type of the elements that count under this root; {@link ValueType#STRING} if it is no collection. */
   public static ValueType typeOf(StoredRecord root) {
     var shown = root.shown();
-    return shown.isEmpty() ? ValueType.STRING : shown.get().content().collection().type();
+    return shown.isPresent() && shown.get().content().isCollection()
+        ? shown.get().content().collection().type()
+        : ValueType.STRING;
   }
 
   /**

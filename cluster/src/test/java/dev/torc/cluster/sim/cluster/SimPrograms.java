@@ -297,7 +297,7 @@ public final class SimPrograms {
   }
 
   /** Time stands still, so no limit depends on the machine. */
-  private record Host(Segmentation segmentation, boolean maySpill) implements ProgramHost {
+  private record Host(Segmentation segmentation, boolean hasFormatSeven) implements ProgramHost {
     @Override
     public long nanos() {
       return 0;

@@ -15,6 +15,7 @@ import java.util.Optional;
 public record Condition(Kind kind, Bytes operand) {
   public static final Condition ALWAYS = new Condition(Kind.ALWAYS, Bytes.EMPTY);
   public static final Condition NX = new Condition(Kind.NX, Bytes.EMPTY);
+  public static final Condition XX = new Condition(Kind.XX, Bytes.EMPTY);
 
   /** If the key does not exist, XX, IFEQ and IFDEQ are false, and all others are true. */
   public enum Kind {

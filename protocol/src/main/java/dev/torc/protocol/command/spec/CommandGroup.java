@@ -16,7 +16,7 @@ public final class CommandGroup {
   public static final List<String> CATEGORIES = List.of("@keyspace", "@read", "@write", "@set", "@sortedset", "@list",
       "@hash", "@string", "@bitmap", "@hyperloglog", "@geo", "@stream", "@pubsub", "@admin", "@fast", "@slow",
       "@blocking",
-      "@dangerous", "@connection", "@transaction", "@scripting");
+      "@dangerous", "@connection", "@transaction", "@scripting", "@json");
   /** The categories of generic commands that Redis does not count as commands about keys. */
   private static final List<String> OTHER_SUBJECTS = List.of("@connection", "@list");
 
@@ -100,8 +100,8 @@ public final class CommandGroup {
   /** The categories that Redis derives from the flags and the group. */
   private List<String> implied(List<String> flags, List<String> more) {
     var all = new ArrayList<String>();
-    if (List.of("string", "connection", "bitmap", "hash", "set", "sorted-set", "list", "stream", "geo", "hyperloglog")
-        .contains(group)) {
+    if (List.of("string", "connection", "bitmap", "hash", "set", "sorted-set", "list", "stream", "geo", "hyperloglog",
+        "json").contains(group)) {
       all.add("@" + group.replace("-", ""));
     } else if (group.equals("generic") && more.stream().noneMatch(OTHER_SUBJECTS::contains)) {
       all.add("@keyspace");

@@ -29,6 +29,7 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
   /** All words but the last one, which is a time limit: BLPOP. */
   public static final KeyRange ALL_BUT_LAST = new KeyRange(1, -2, 1);
   public static final KeyRange PAIRS = new KeyRange(1, -1, 2);
+  public static final KeyRange TRIPLES = new KeyRange(1, -1, 3);
   public static final KeyRange COUNTED = new KeyRange(2, 0, 1, 1, 0);
   /** Behind a word and the count: EVAL. */
   public static final KeyRange COUNTED_SECOND = new KeyRange(3, 0, 1, 2, 0);

@@ -16,7 +16,7 @@ public final class CommandTable {
       .of(StringSpecs.rows(), BitSpecs.rows(), GenericSpecs.rows(), SortSpecs.rows(), ConnectionSpecs.rows(),
           ServerSpecs.rows(),
           ClusterSpecs.rows(), HashSpecs.rows(), SetSpecs.rows(), SortedSetSpecs.rows(), ListSpecs.rows(),
-          StreamSpecs.rows(), GeoSpecs.rows(),
+          StreamSpecs.rows(), GeoSpecs.rows(), JsonSpecs.rows(),
           KvSpecs.rows(), SentinelSpecs.rows(),
           PubSubSpecs.rows(),
           ScriptSpecs.rows(), FunctionSpecs.rows(),

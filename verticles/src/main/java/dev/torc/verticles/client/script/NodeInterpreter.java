@@ -218,7 +218,7 @@ public final class NodeInterpreter implements Interpreter {
     }
 
     @Override
-    public boolean maySpill() {
+    public boolean hasFormatSeven() {
       return node.view().format() > Format.SIXTH;
     }
 
