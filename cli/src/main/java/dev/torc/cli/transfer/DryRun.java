@@ -56,7 +56,7 @@ final class DryRun implements KeySink {
   @Override
   public void onPart(DumpedPart part) {
     var head = part.head();
-    long records = part.count() + (part.isFirst() && part.type() != ValueType.STRING ? 1L : 0);
+    long records = part.count() + (part.isFirst() && !part.type().isWhole() ? 1L : 0);
     int copies = part.type() == ValueType.SORTED_SET || part.type() == ValueType.LIST ? 2 : 1;
     var more = new Sums(part.isFirst() ? 1 : 0, part.count(), part.bytes() + (part.isFirst() ? head.name().size() : 0),
         copies * (part.bytes() + records * (head.name().size() + RECORD_BYTES)));

@@ -6,7 +6,9 @@ import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.json.JsonException;
 import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedDocument;
 import dev.torc.protocol.rdb.DumpedElement;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.DumpedStream;
@@ -74,6 +76,7 @@ final class PageReader {
         case "none" -> {
         }
         case "string" -> readString();
+        case "ReJSON-RL" -> readDocument();
         case "list" -> sized("LLEN", bytes, MOST_ITEMS).readList();
         case "set" -> sized("SCARD", bytes, MOST_ELEMENTS).readMembers(ValueType.SET, "SSCAN");
         case "zset" -> sized("ZCARD", bytes, MOST_ELEMENTS).readMembers(ValueType.SORTED_SET, "ZSCAN");
@@ -125,6 +128,17 @@ final class PageReader {
     var value = ask("GET", head.name());
     if (!value.equals(RespValue.NIL)) {
       sink.onPart(new DumpedPart(head, new DumpPayload.Content.Value(string(value)), true, true));
+    }
+  }
+
+  private void readDocument() {
+    var value = ask("JSON.GET", head.name());
+    try {
+      if (!value.equals(RespValue.NIL)) {
+        sink.onPart(new DumpedPart(head, DumpedDocument.of(string(value), maxBytes), true, true));
+      }
+    } catch (JsonException refused) {
+      throw new Unfit("its JSON is refused: " + refused.getMessage());
     }
   }
 

@@ -6,6 +6,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedDocument;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.rdb.KeySink;
@@ -63,6 +64,7 @@ public final class KeyDigest {
           addState(stream);
         }
       }
+      case DumpedDocument document -> addElement(document.text());
       default -> addElement(essence(((DumpPayload.Content.Value) part.content()).bytes()));
     }
   }

@@ -4,7 +4,6 @@ import dev.torc.cli.transfer.context.ClusterAccess;
 import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.cli.transfer.context.TransferReport;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.verticles.time.SystemClock;
@@ -113,7 +112,7 @@ public final class KeyLoader implements KeySink {
 
   private boolean fitsOneCommand(DumpedPart key) {
     long pending = SmallKey.pending(key);
-    return key.type() == ValueType.STRING
+    return key.type().isWhole()
         || (pending < SortedRun.BATCH_RECORDS && key.bytes() + 64 * (key.count() + pending) < cluster.maxBytes() / 2);
   }
 
