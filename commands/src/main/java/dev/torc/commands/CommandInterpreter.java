@@ -18,6 +18,7 @@ import dev.torc.commands.type.Sets;
 import dev.torc.commands.type.SortedSets;
 import dev.torc.commands.type.Sorts;
 import dev.torc.commands.type.Strings;
+import dev.torc.protocol.collection.ScoredCombination;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
@@ -109,6 +110,15 @@ public record CommandInterpreter(CommandLimits limits) {
   }
 
   private static boolean isOfFormatSeven(Command command) {
-    return command instanceof JsonCommand;
+    return switch (command) {
+      case JsonCommand _,StrongCommand.AddWithin _ -> true;
+      case StreamCommand.Release _,StreamCommand.Configure _,StreamCommand.Remember _ -> true;
+      case StreamCommand.Add add -> add.producer().isPresent();
+      case StreamCommand.Read read -> read.reader().filter(it -> it.claimIdleMillis().isPresent()).isPresent();
+      case DataCommand.BitOp it -> it.operation().compareTo(DataCommand.BitOp.Operation.NOT) > 0;
+      case SortedSetCommand.Combine it -> it.combination().aggregate() == ScoredCombination.Aggregate.COUNT;
+      case SortedSetCommand.CombineStore it -> it.combination().aggregate() == ScoredCombination.Aggregate.COUNT;
+      default -> false;
+    };
   }
 }

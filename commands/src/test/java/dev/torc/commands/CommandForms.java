@@ -69,6 +69,19 @@ public final class CommandForms {
       GEOSEARCH <Z> FROMMEMBER+<M>|FROMLONLAT+<O>+<A> BYRADIUS+<D>+km|BYBOX+<D>+<D>+km |WITHCOORD |WITHDIST |ASC
       GEOSEARCHSTORE z0 <Z> FROMLONLAT <O> <A> BYBOX <D> <D> mi |COUNT+2
       """;
+  /** What Redis 8.2 to 8.8 have added. The ids of the stream i0 lie in the future, so they do not follow the clock. */
+  public static final String OF_REDIS_8 = """
+      INCREX <S> |BYINT+<N>|BYFLOAT+<F> |LBOUND+<N> |UBOUND+<N> |SATURATE |PXAT+<T>|PXAT+1|PERSIST |ENX|||
+      INCREX <S> |BYINT+9223372036854775807 |SATURATE; BITOP DIFF|DIFF1|ANDOR|ONE <S> <S> |<S>|<S>+<S>|<S>+<S>+<S>
+      ZUNION|ZINTER 2 <Z> <Z>|<E> |WEIGHTS+2+0.5 AGGREGATE COUNT WITHSCORES; SETBIT <S> 9000|<P> 1; SET <S> <V>
+      ZUNIONSTORE|ZINTERSTORE <Z> 2 <Z> <Z>|<E> |WEIGHTS+-1+3 AGGREGATE COUNT; ZADD <Z> <F> <M>; SADD <E> <M>
+      XNACK <R> <G> SILENT|FAIL|FATAL IDS 3 <I> <I> <I> |RETRYCOUNT+<N> |FORCE; XNACK <R> <G> FAIL IDS 2 9-1 9-0 FORCE
+      XREADGROUP GROUP <G> <C> CLAIM 99999 |COUNT+<P> |NOACK STREAMS <R>+>|<R>+>|<R>+0; GET|PEXPIRETIME <S>
+      XADD i0 99999999999999-* a b; XADD i0 NOMKSTREAM IDMP+<C>+<M>|IDMPAUTO+<C> |MAXLEN+<U> * a <V>; XINFO STREAM i0
+      XADD i0 NOMKSTREAM IDMP c <M> * a b; XCFGSET i0|<R> |IDMP-MAXSIZE+<P>|IDMP-DURATION+900|IDMP-MAXSIZE+2
+      XIDMPRECORD i0 e a 99999999999999-<U>
+      """;
+
   public static final String ALL = COLLECTIONS + STREAMS + SKETCHES_AND_PLACES;
 
   /** A time that no run of the test reaches. */

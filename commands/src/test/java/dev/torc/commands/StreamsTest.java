@@ -138,4 +138,31 @@ class StreamsTest {
     mixed.execute("XGROUP DESTROY x g");
     assertThat(keys.count(key)).as("the entries and the header").isEqualTo(5);
   }
+
+  @Test
+  void aStreamForgetsAMessageAfterItsDurationAndFreesItsElements() {
+    var keyspace = new MemoryKeyspace();
+    var own = new Model(keyspace);
+    own.repeat(10, "XADD s IDMP producer# m * a b");
+    own.nowMillis += 99_999;
+    assertThat(own.ask("XADD s IDMP producer0 m * a b")).isEqualTo("1000000-0");
+    own.nowMillis++;
+    assertThat(own.ask("XINFO STREAM s")).contains("pids-tracked 0 iids-tracked 0 iids-added 10 iids-duplicates 1");
+    assertThat(own.ask("XADD s MAXLEN 0 IDMP producer0 m * a b")).isEqualTo("1100000-0");
+    assertThat(keyspace.count(new KeyName(0, Bytes.of("s")))).as("header, settings, producer, message").isEqualTo(6);
+  }
+
+  @Test
+  void claimDeliversReleasedEntriesAndThenTheIdlestAndThenNewOnes() {
+    var own = new Model();
+    own.repeat(5, "XADD s 1-# a b");
+    own.execute("XGROUP CREATE s g 0");
+    own.execute("XREADGROUP GROUP g c COUNT 4 STREAMS s >");
+    own.execute("XCLAIM s g c 0 1-1 IDLE 500 JUSTID");
+    own.nowMillis += 100;
+    own.execute("XCLAIM s g c 0 1-2 JUSTID");
+    own.execute("XNACK s g SILENT IDS 1 1-3");
+    assertThat(own.ask("XREADGROUP GROUP g d CLAIM 100 STREAMS s >"))
+        .isEqualTo("s 1-3 a b 1000100 0 1-1 a b 600 1 1-0 a b 100 1 1-4 a b 0 0");
+  }
 }

@@ -167,4 +167,19 @@ class BlockingTest {
       return client.call(words);
     }
   }
+
+  /** The reader before it has no CLAIM, and no command wakes either of them. */
+  @Test
+  void aWaitingReaderClaimsAnEntryThatBecomesIdle() {
+    try (var earlier = SharedCluster.get().connect(0); var claiming = SharedCluster.get().connect(0)) {
+      claiming.call("XADD", "idle", "1", "a", "b");
+      claiming.call("XGROUP", "CREATE", "idle", "g", "0");
+      claiming.call("XREADGROUP", "GROUP", "g", "lost", "STREAMS", "idle", ">");
+      earlier.send(RespSocket.command("XREADGROUP", "GROUP", "g", "c", "BLOCK", "0", "STREAMS", "idle", ">"));
+      Eventually.that("the first reader waits", Duration.ofSeconds(30),
+          () -> claiming.call("XINFO", "CONSUMERS", "idle", "g").toString().contains("[name, c,"));
+      assertThat(claiming.call("XREADGROUP", "GROUP", "g", "d", "BLOCK", "0", "CLAIM", "500", "STREAMS", "idle", ">")
+          .toString()).contains("1-0, [a, b]");
+    }
+  }
 }

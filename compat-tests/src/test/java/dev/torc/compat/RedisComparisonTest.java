@@ -42,7 +42,7 @@ class RedisComparisonTest {
       "/redis/bits-and-dumps.txt", "/redis/databases.txt", "/redis/users.txt", "/redis/functions.txt",
       "/redis/hashes.txt", "/redis/sets.txt", "/redis/lists.txt", "/redis/sortedsets.txt",
       "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt",
-      "/redis/script-replies.txt"})
+      "/redis/script-replies.txt", "/redis/redis-8.txt"})
   void torcAnswersAsRedisDoesButWhereItSaysOtherwise(String resource) {
     try (var redis = serverFor(resource);
         var there = redis.connect();
@@ -64,7 +64,7 @@ class RedisComparisonTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"/redis/resp3.txt", "/redis/script-replies.txt"})
+  @ValueSource(strings = {"/redis/resp3.txt", "/redis/script-replies.txt", "/redis/redis-8.txt"})
   void repliesHaveTheTypesOfResp3(String resource) {
     try (var redis = serverFor(resource);
         var there = redis.connect();
@@ -142,6 +142,17 @@ class RedisComparisonTest {
       var ours = rows(here, names);
       ours.keySet().retainAll(theirs.keySet());
       assertThat(ours).hasSizeGreaterThan(100).isEqualTo(theirs);
+    }
+  }
+
+  @Test
+  void theTableDescribesTheNewerCommandsAsRedis8Does() {
+    var names = new String[] {"increx", "xnack", "xcfgset", "xidmprecord", "hotkeys|start", "hotkeys|stop",
+        "hotkeys|get", "hotkeys|reset", "cluster|slot-stats"};
+    try (var redis = RedisServer.startRecent("redis");
+        var there = redis.connect();
+        var here = SharedCluster.get().connect(0)) {
+      assertThat(rows(here, names)).hasSize(names.length).isEqualTo(rows(there, names));
     }
   }
 

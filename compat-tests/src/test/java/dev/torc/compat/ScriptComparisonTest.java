@@ -75,6 +75,11 @@ class ScriptComparisonTest {
     }
 
     @Override
+    public long nanos() {
+      return System.nanoTime();
+    }
+
+    @Override
     public boolean isOver() { return false; }
   }
 

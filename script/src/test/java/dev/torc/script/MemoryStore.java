@@ -87,5 +87,10 @@ class MemoryStore implements ScriptHost {
   }
 
   @Override
+  public long nanos() {
+    return System.nanoTime();
+  }
+
+  @Override
   public boolean isOver() { return --turns < 0; }
 }

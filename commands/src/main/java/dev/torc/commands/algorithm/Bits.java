@@ -158,9 +158,30 @@ public final class Bits {
       }
       return SparseBytes.of(Bytes.of(inverted));
     }
+    if (operation.comparesWithFirst()) {
+      return compare(operation, first, sources);
+    }
     result.add(Operation.OR, first);
-    sources.forEachRemaining(source -> result.add(operation, source));
-    return result.finish();
+    if (operation != Operation.ONE) {
+      sources.forEachRemaining(source -> result.add(operation, source));
+      return result.finish();
+    }
+    var repeated = new Combination();
+    sources.forEachRemaining(source -> {
+      var shared = new Combination().add(Operation.OR, source).add(Operation.AND, result.view());
+      repeated.add(Operation.OR, shared.finish());
+      result.add(Operation.OR, source);
+    });
+    return result.add(Operation.XOR, repeated.finish()).finish();
+  }
+
+  private static SparseBytes compare(Operation operation, SparseBytes first, Iterator<SparseBytes> sources) {
+    var others = new Combination();
+    sources.forEachRemaining(source -> others.add(Operation.OR, source));
+    var shared = new Combination().add(Operation.OR, first).add(Operation.AND, others.view());
+    return operation == Operation.ANDOR
+        ? shared.finish()
+        : shared.add(Operation.XOR, operation == Operation.DIFF ? first : others.finish()).finish();
   }
 
   /** Has only the blocks in which a bit may be set. So the work follows what the sources store. */
@@ -171,7 +192,8 @@ public final class Bits {
     private final byte[] other = new byte[BLOCK_BYTES];
     private int length;
 
-    private void add(Operation operation, SparseBytes source) {
+    /** @param operation AND, OR or XOR */
+    private Combination add(Operation operation, SparseBytes source) {
       length = Math.max(length, source.length());
       var indexes = source.segments(BLOCK_BYTES, false);
       if (operation == Operation.AND) {
@@ -183,6 +205,12 @@ public final class Bits {
         Arrays.fill(other, (byte) 0);
         apply(operation, source.copyInto(other, index * BLOCK_BYTES), block.array());
       }
+      return this;
+    }
+
+    /** Its last block may be longer than the string. */
+    private SparseBytes view() {
+      return new SparseBytes(length, blocks.parts());
     }
 
     private static void apply(Operation operation, byte[] source, byte[] result) {

@@ -98,5 +98,10 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
   }
 
   @Override
+  public long nanos() {
+    return setting.host().nanos();
+  }
+
+  @Override
   public boolean isOver() { return run.isOver(); }
 }

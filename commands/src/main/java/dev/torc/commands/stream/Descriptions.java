@@ -62,6 +62,11 @@ final class Descriptions {
         .add("radix-tree-nodes", nodes + 1).add("last-generated-id", header.lastId())
         .add("max-deleted-entry-id", header.maxDeletedId()).add("entries-added", header.added())
         .add("recorded-first-entry-id", stream.firstId());
+    var producers = new Producers(run, stream);
+    var state = producers.state();
+    fields.add("idmp-duration", state.limits().durationSeconds()).add("idmp-maxsize", state.limits().maxMessages())
+        .add("pids-tracked", producers.producerCount()).add("iids-tracked", producers.messageCount())
+        .add("iids-added", state.added()).add("iids-duplicates", state.duplicates());
     if (fullCount.isEmpty()) {
       return fields.add("groups", stream.count(Layout.GROUPS)).add("first-entry", outermost(false))
           .add("last-entry", outermost(true)).reply();
@@ -78,10 +83,11 @@ final class Descriptions {
 
   private static RespValue inFull(OpenGroup group, long count) {
     var consumers = group.consumers();
-    return withProgress(named(group.state().name()), group).add("pel-count", pending(consumers))
+    return withProgress(named(group.state().name()), group)
+        .add("pel-count", group.state().released() + pending(consumers)).add("nacked-count", group.state().released())
         .add("pending", group.pending(StreamId.ZERO, StreamId.LAST, false).limit(count).map(group::counted)
             .map(it -> RespValue.array(Streams.reply(it.id()), RespValue.bulk(it.consumer()),
-                RespValue.integer(it.deliveredMillis()), RespValue.integer(it.deliveries()))))
+                RespValue.integer(it.shownMillis()), RespValue.integer(it.deliveries()))))
         .add("consumers", consumers.stream().map(consumer -> inFull(group, consumer, count))).reply();
   }
 

@@ -4,6 +4,7 @@ import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.error.StreamErrors;
@@ -34,6 +35,7 @@ record Groups(CommandRun run) {
       case StreamCommand.CreateConsumer create -> createConsumer(create);
       case StreamCommand.DelConsumer delete -> deleteConsumer(delete);
       case StreamCommand.Ack ack -> acknowledge(ack);
+      case StreamCommand.Release release -> release(release);
       case StreamCommand.Claim claim -> claim(claim);
       case StreamCommand.AutoClaim claim -> autoClaim(claim);
       case StreamCommand.PendingSummary summary -> summary(found(OpenStream.view(run, summary.key()), summary));
@@ -73,7 +75,7 @@ record Groups(CommandRun run) {
     }
     var lastId = create.lastId().orElse(stream.header().lastId());
     stream.put(
-        new Layout.Group(create.group(), lastId, Math.min(create.entriesRead(), stream.header().added())).element());
+        new Layout.Group(create.group(), lastId, Math.min(create.entriesRead(), stream.header().added()), 0).element());
     stream.emit("xgroup-create");
     return RespValue.OK;
   }
@@ -165,7 +167,7 @@ record Groups(CommandRun run) {
         var start = read.starts().get(i);
         var entries = start instanceof StreamCommand.Start.After after
             ? deliverAgain(stream, group, reader.consumer(), after.id(), read.count())
-            : deliver(stream, group, reader, read.count());
+            : claimAndDeliver(stream, group, reader, read.count());
         group.save();
         if (start instanceof StreamCommand.Start.After || !entries.isEmpty()) {
           found.addAll(List.of(RespValue.bulk(read.keys().get(i)), RespValue.array(entries)));
@@ -184,8 +186,31 @@ record Groups(CommandRun run) {
     }
   }
 
+  /** With CLAIM, each entry also has its idle time and its number of earlier deliveries. */
+  private List<RespValue> claimAndDeliver(OpenStream stream, OpenGroup group, StreamCommand.Reader reader, long count) {
+    if (reader.claimIdleMillis().isEmpty()) {
+      return deliver(stream, group, reader, count).stream().map(Streams::reply).toList();
+    }
+    long nowMillis = run.input().nowMillis();
+    long maxEntries = Math.min(count, run.limits().maxElements());
+    var replies = new ArrayList<RespValue>();
+    for (var old : group.idlest(reader.claimIdleMillis().getAsLong(), maxEntries)) {
+      stream.entry(old.id()).ifPresent(it -> replies.add(withHistory(it, old.idleMillis(nowMillis), old.deliveries())));
+      group.onSeen(reader.consumer());
+      group.onActive(reader.consumer());
+      group.assign(Optional.of(old), old.deliveredTo(reader.consumer(), nowMillis, true));
+    }
+    deliver(stream, group, reader, maxEntries - replies.size()).forEach(it -> replies.add(withHistory(it, 0, 0)));
+    return replies;
+  }
+
+  private static RespValue withHistory(StreamEntry entry, long idleMillis, long deliveries) {
+    return RespValue.array(Streams.reply(entry.id()), RespValue.bulks(entry.fields()), RespValue.integer(idleMillis),
+        RespValue.integer(deliveries));
+  }
+
   /** Each entry becomes an element, so one reply has no more than one request may write. */
-  private List<RespValue> deliver(OpenStream stream, OpenGroup group, StreamCommand.Reader reader, long count) {
+  private List<StreamEntry> deliver(OpenStream stream, OpenGroup group, StreamCommand.Reader reader, long count) {
     var entries = stream.entriesAfter(group.state().lastId(), Math.min(count, run.limits().maxElements()));
     if (!entries.isEmpty() || !run.hasWaited()) {
       group.onSeen(reader.consumer());
@@ -202,7 +227,7 @@ record Groups(CommandRun run) {
       entries.forEach(entry -> group.assign(Optional.ofNullable(old.get(entry.id())),
           new Layout.Pending(entry.id(), reader.consumer(), run.input().nowMillis(), 1)));
     }
-    return entries.stream().map(Streams::reply).toList();
+    return entries;
   }
 
   /** An entry that was deleted has nil in place of its fields. */
@@ -214,8 +239,7 @@ record Groups(CommandRun run) {
       var entry = stream.entry(old.id());
       replies.add(entry.map(Streams::reply).orElse(RespValue.array(Streams.reply(old.id()), RespValue.NIL_ARRAY)));
       if (entry.isPresent()) {
-        group.assign(Optional.of(old),
-            new Layout.Pending(old.id(), consumer, run.input().nowMillis(), old.deliveries() + 1));
+        group.assign(Optional.of(old), old.deliveredTo(consumer, run.input().nowMillis(), true));
       }
     }
     return replies;
@@ -232,6 +256,27 @@ record Groups(CommandRun run) {
     pending.forEach(group.get()::release);
     group.get().save();
     return RespValue.integer(pending.size());
+  }
+
+  private RespValue release(StreamCommand.Release release) {
+    var stream = OpenStream.open(run, release.key());
+    var group = found(stream, release);
+    int count = 0;
+    for (var id : release.ids()) {
+      var old = group.pending(id);
+      if (old.isPresent() || (release.forces() && stream.find(Layout.entry(id)).isPresent())) {
+        long before = old.map(Layout.Pending::deliveries).orElse(0L);
+        long deliveries = release.deliveries().orElse(switch (release.mode()) {
+          case SILENT -> Math.max(0, before - 1);
+          case FAIL -> before;
+          case FATAL -> Long.MAX_VALUE;
+        });
+        group.assign(old, Layout.Pending.released(id, run.keyspace().nextNumber(run.key(release.key())), deliveries));
+        count++;
+      }
+    }
+    group.save();
+    return RespValue.integer(count);
   }
 
   private RespValue claim(StreamCommand.Claim claim) {
@@ -252,7 +297,8 @@ record Groups(CommandRun run) {
       if (replies.get(i).isEmpty()) {
         old.ifPresent(group::release);
       } else if (isClaimed(old, claim)) {
-        long deliveries = old.map(Layout.Pending::deliveries).orElse(1L) + (claim.claimant().onlyIds() ? 0 : 1);
+        long deliveries = old.map(Layout.Pending::deliveries).orElse(1L);
+        deliveries += claim.claimant().onlyIds() || deliveries == Long.MAX_VALUE ? 0 : 1;
         group.onActive(claim.claimant().consumer());
         group.assign(old, new Layout.Pending(id, claim.claimant().consumer(),
             named < 0 || named > nowMillis ? nowMillis : named,
@@ -276,7 +322,7 @@ record Groups(CommandRun run) {
   }
 
   private boolean isIdle(Layout.Pending pending, StreamCommand.Claimant claimant) {
-    return pending.idleMillis(run.input().nowMillis()) >= claimant.leastIdleMillis();
+    return pending.isIdle(claimant.leastIdleMillis(), run.input().nowMillis());
   }
 
   private RespValue autoClaim(StreamCommand.AutoClaim claim) {
@@ -301,8 +347,8 @@ record Groups(CommandRun run) {
     deleted.forEach(group::release);
     for (var old : taken.keySet()) {
       group.onActive(claimant.consumer());
-      group.assign(Optional.of(old), new Layout.Pending(old.id(), claimant.consumer(), run.input().nowMillis(),
-          old.deliveries() + (claimant.onlyIds() ? 0 : 1)));
+      group.assign(Optional.of(old), 
+          old.deliveredTo(claimant.consumer(), run.input().nowMillis(), !claimant.onlyIds()));
     }
     group.save();
     return RespValue.array(Streams.reply(nextId), RespValue.array(List.copyOf(taken.values())),
@@ -311,10 +357,11 @@ record Groups(CommandRun run) {
 
   private static RespValue summary(OpenGroup group) {
     var consumers = group.consumers().stream().filter(it -> it.pending() > 0).toList();
-    if (consumers.isEmpty()) {
+    long count = group.state().released() + consumers.stream().mapToLong(Layout.Consumer::pending).sum();
+    if (count == 0) {
       return RespValue.array(RespValue.ZERO, RespValue.NIL, RespValue.NIL, RespValue.NIL_ARRAY);
     }
-    return RespValue.array(RespValue.integer(consumers.stream().mapToLong(Layout.Consumer::pending).sum()),
+    return RespValue.array(RespValue.integer(count),
         outermost(group, false), outermost(group, true), RespValue.array(consumers.stream()
             .map(it -> RespValue.array(RespValue.bulk(it.name()), RespValue.bulk(Long.toString(it.pending()))))
             .toList()));
@@ -330,9 +377,9 @@ record Groups(CommandRun run) {
     long nowMillis = run.input().nowMillis();
     return RespValue.array(range.consumer().map(name -> group.pendingOf(name, range.first(), range.last()))
         .orElseGet(() -> group.pending(range.first(), range.last(), false))
-        .filter(it -> it.idleMillis(nowMillis) >= range.leastIdleMillis()).limit(range.count()).map(group::counted)
+        .filter(it -> it.isIdle(range.leastIdleMillis(), nowMillis)).limit(range.count()).map(group::counted)
         .map(it -> RespValue.array(Streams.reply(it.id()), RespValue.bulk(it.consumer()),
-            RespValue.integer(it.idleMillis(nowMillis)), RespValue.integer(it.deliveries())))
+            RespValue.integer(it.isReleased() ? -1 : it.idleMillis(nowMillis)), RespValue.integer(it.deliveries())))
         .toList());
   }
 }

@@ -5,6 +5,7 @@ import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.collection.ProducerLimits;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
@@ -24,9 +25,14 @@ import java.util.stream.Stream;
  * 3 group id       {@link Pending}
  * 4                {@link Header}
  * 5 group consumer id   empty: the index of a consumer's pending entries, from format 4 on
+ * 6                {@link Deduplication}; this and all further ones from format 7 on
+ * 7 producer       {@link Producer}
+ * 8 producer message      the id of its entry
+ * 9 producer id message   empty: the messages of a producer, the oldest first
+ * 10 id producer message  empty: the messages of all producers, the oldest first
  * </pre>
  *
- * The name of a group or a consumer has its length first if more follows. The header always exists, so an empty stream
+ * The name of a group, a consumer or a producer has its length first if more follows. The header always exists, so an empty stream
  * has an element.
  */
 final class Layout {
@@ -36,6 +42,14 @@ final class Layout {
   private static final Bytes PENDING = Bytes.of(new byte[] {3});
   static final Bytes HEADER = Bytes.of(new byte[] {4});
   private static final Bytes OWNED = Bytes.of(new byte[] {5});
+  static final Bytes DEDUPLICATION = Bytes.of(new byte[] {6});
+  private static final Bytes PRODUCER = Bytes.of(new byte[] {7});
+  private static final Bytes MESSAGE = Bytes.of(new byte[] {8});
+  private static final Bytes BY_PRODUCER = Bytes.of(new byte[] {9});
+  private static final Bytes BY_AGE = Bytes.of(new byte[] {10});
+
+  static final Span PRODUCERS = withPrefix(PRODUCER);
+  static final Span OF_PRODUCERS = new Span(PRODUCERS.from, withPrefix(BY_AGE).to);
   static final Span ENTRIES = new Span(SortPosition.FIRST, position(StreamEntry.NAMES_END));
   static final Span GROUPS = new Span(ENTRIES.to, position(CONSUMER));
 
@@ -73,15 +87,18 @@ final class Layout {
 
   /**
    * @param entriesRead how many of all entries ever added are not after the last id, or {@link StreamCommand#UNKNOWN}
+   * @param released the number of its pending entries without a consumer. It is stored only if there are any
    */
-  record Group(Bytes name, StreamId lastId, long entriesRead) {
+  record Group(Bytes name, StreamId lastId, long entriesRead, long released) {
     static Group of(KeyElement element) {
       var in = reader(element);
-      return new Group(element.name().slice(1, element.name().size()), readId(in), in.i64());
+      return new Group(element.name().slice(1, element.name().size()), readId(in), in.i64(),
+          in.remaining() > 0 ? in.i64() : 0);
     }
 
     KeyElement element() {
-      return item(group(name), lastId.bytes(), BigEndian.of(entriesRead));
+      return item(group(name), lastId.bytes(), BigEndian.of(entriesRead),
+          released == 0 ? Bytes.EMPTY : BigEndian.of(released));
     }
   }
 
@@ -115,8 +132,29 @@ final class Layout {
     }
   }
 
-  /** An entry that a group has delivered, and that is not acknowledged. */
+  /**
+   * An entry that a group has delivered, and that is not acknowledged.
+   *
+   * @param deliveredMillis negative after XNACK, and then ascending in the order of the releases
+   */
   record Pending(StreamId id, Bytes consumer, long deliveredMillis, long deliveries) {
+    /** @param number above those of the entries that were released before */
+    static Pending released(StreamId id, long number, long deliveries) {
+      return new Pending(id, Bytes.EMPTY, Long.MIN_VALUE + number, deliveries);
+    }
+
+    boolean isReleased() { return deliveredMillis < 0 && consumer.size() == 0; }
+
+    /** The same after another delivery. */
+    Pending deliveredTo(Bytes other, long nowMillis, boolean counts) {
+      return new Pending(id, other, nowMillis, counts && deliveries < Long.MAX_VALUE ? deliveries + 1 : deliveries);
+    }
+
+    /** As in Redis, 0 for a released entry. */
+    long shownMillis() {
+      return Math.max(0, deliveredMillis);
+    }
+
     static Pending of(KeyElement element) {
       var value = element.value();
       var in = reader(element);
@@ -133,7 +171,59 @@ final class Layout {
 
     /** The delivery may have had another node's clock. */
     long idleMillis(long nowMillis) {
-      return Math.max(0, nowMillis - deliveredMillis);
+      return Math.max(0, nowMillis - shownMillis());
+    }
+
+    boolean isIdle(long minMillis, long nowMillis) {
+      return isReleased() || idleMillis(nowMillis) >= minMillis;
+    }
+  }
+
+  /** The settings and the counts of the idempotent XADD. A stream lacks the element until they change. */
+  record Deduplication(ProducerLimits limits, long added, long duplicates) {
+    static final Deduplication DEFAULT = new Deduplication(ProducerLimits.DEFAULT, 0, 0);
+
+    static Deduplication of(KeyElement element) {
+      var in = reader(element);
+      return new Deduplication(new ProducerLimits(in.i64(), in.i64()), in.i64(), in.i64());
+    }
+
+    KeyElement element() {
+      return item(DEDUPLICATION, BigEndian.of(limits.durationSeconds()), BigEndian.of(limits.maxMessages()),
+          BigEndian.of(added), BigEndian.of(duplicates));
+    }
+  }
+
+  /** @param lastId the greatest id of the entries of its messages */
+  record Producer(long messages, StreamId lastId) {
+    static final Producer NONE = new Producer(0, StreamId.ZERO);
+
+    static Producer of(KeyElement element) {
+      var in = reader(element);
+      return new Producer(in.i64(), readId(in));
+    }
+
+    KeyElement element(Bytes name) {
+      return item(producer(name), BigEndian.of(messages), lastId.bytes());
+    }
+  }
+
+  /** A message of an idempotent producer, and the id of its entry. */
+  record Message(Bytes producer, Bytes name, StreamId id) {
+    /** From an element of either index. */
+    static Message of(KeyElement indexed) {
+      var in = new ByteReader(indexed.name().array());
+      var early = in.u8() == BY_AGE.at(0) ? readId(in) : null;
+      var producer = in.raw(in.i32());
+      var id = early == null ? readId(in) : early;
+      return new Message(producer, in.raw(in.remaining()), id);
+    }
+
+    List<KeyElement> elements() {
+      var size = BigEndian.of(producer.size());
+      return List.of(item(message(producer, name), id.bytes()),
+          item(joined(BY_PRODUCER, size, producer, id.bytes(), name)),
+          item(joined(BY_AGE, id.bytes(), size, producer, name)));
     }
   }
 
@@ -194,6 +284,26 @@ final class Layout {
 
   static Span owned(Bytes group, Bytes consumer, StreamId first, StreamId last) {
     return new Span(position(owned(group, consumer, first)), position(owned(group, consumer, last)).next());
+  }
+
+  static Bytes producer(Bytes name) {
+    return joined(PRODUCER, name);
+  }
+
+  static Bytes message(Bytes producer, Bytes name) {
+    return joined(MESSAGE, BigEndian.of(producer.size()), producer, name);
+  }
+
+  static Span messagesOf(Bytes producer) {
+    return withPrefix(joined(BY_PRODUCER, BigEndian.of(producer.size()), producer));
+  }
+
+  static Span messagesBefore(StreamId id) {
+    return new Span(position(BY_AGE), position(joined(BY_AGE, id.bytes())));
+  }
+
+  static Span messagesFrom(StreamId id) {
+    return new Span(position(joined(BY_AGE, id.bytes())), OF_PRODUCERS.to);
   }
 
   /** Both ids are included. */

@@ -5,17 +5,19 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * One consumer group during a command. A pending entry is one element that names its consumer, so it has exactly one.
- * Each consumer counts its pending entries, and has an index of them.
+ * One consumer group during a command. A pending entry is one element that names its consumer, so it has at most one.
+ * Each consumer counts its pending entries, and has an index of them. The group counts those that XNACK has released.
  */
 final class OpenGroup {
   /** A consumer that polls more often does not write its time at each poll. */
@@ -24,6 +26,7 @@ final class OpenGroup {
   private final CommandRun run;
   private final OpenStream stream;
   private Layout.Group state;
+  private boolean hasUnsavedState;
   /** Those that {@link #save} writes. */
   private final Map<Bytes, Layout.Consumer> changed = new TreeMap<>();
 
@@ -38,7 +41,7 @@ final class OpenGroup {
   }
 
   void setLastId(StreamId lastId, long entriesRead) {
-    state = new Layout.Group(state.name(), lastId, entriesRead);
+    state = new Layout.Group(state.name(), lastId, entriesRead, state.released());
     stream.put(state.element());
   }
 
@@ -90,7 +93,7 @@ final class OpenGroup {
     var span = Layout.consumers(state.name());
     var few = stream.list(span, false).limit(OpenStream.FEW).map(it -> Layout.Consumer.of(state.name(), it)).toList();
     return few.size() < OpenStream.FEW
-        ? new Sizes(few.size(), few.stream().mapToLong(Layout.Consumer::pending).sum())
+        ? new Sizes(few.size(), state.released() + few.stream().mapToLong(Layout.Consumer::pending).sum())
         : new Sizes(stream.count(span), stream.count(Layout.pending(state.name(), StreamId.ZERO, StreamId.LAST)));
   }
 
@@ -116,8 +119,17 @@ final class OpenGroup {
     consumer(name).ifPresent(it -> changed.put(name, it.adding(more)));
   }
 
-  /** Writes each changed consumer once. */
+  private void countReleased(int more) {
+    state = new Layout.Group(state.name(), state.lastId(), state.entriesRead(), state.released() + more);
+    hasUnsavedState = true;
+  }
+
+  /** Writes the group and each consumer once, if they have changed. */
   void save() {
+    if (hasUnsavedState) {
+      stream.put(state.element());
+      hasUnsavedState = false;
+    }
     changed.values().forEach(consumer -> stream.put(consumer.element(state.name())));
     changed.clear();
   }
@@ -143,7 +155,27 @@ final class OpenGroup {
         ? stream.list(Layout.owned(state.name(), name, first, last), false)
             .flatMap(indexed -> pending(Layout.idOf(indexed)).stream())
         : pending(first, last, false);
-    return candidates.filter(it -> it.consumer().equals(name)).limit(owner.get().pending());
+    return candidates.filter(it -> it.consumer().equals(name) && !it.isReleased()).limit(owner.get().pending());
+  }
+
+  /**
+   * The pending entries that have been idle for longest, without the deleted ones. Released ones come first. It passes
+   * all pending entries, because an index by time would cost each delivery two more writes.
+   */
+  List<Layout.Pending> idlest(long minMillis, long count) {
+    var kept = new TreeSet<>(
+        Comparator.comparingLong(Layout.Pending::deliveredMillis).thenComparing(Layout.Pending::id));
+    pending(StreamId.ZERO, StreamId.LAST, false).filter(it -> it.isIdle(minMillis, run.input().nowMillis()))
+        .forEach(it -> {
+          if ((kept.size() < count || kept.comparator().compare(it, kept.last()) < 0)
+              && stream.find(Layout.entry(it.id())).isPresent()) {
+            kept.add(kept.size() < count ? counted(it) : it);
+          }
+          if (kept.size() > count) {
+            kept.removeLast();
+          }
+        });
+    return List.copyOf(kept);
   }
 
   Layout.Pending counted(Layout.Pending pending) {
@@ -153,10 +185,14 @@ final class OpenGroup {
 
   /** @param old the same entry as it is pending now */
   void assign(Optional<Layout.Pending> old, Layout.Pending next) {
-    if (old.isEmpty() || !old.get().consumer().equals(next.consumer())) {
+    if (old.isEmpty() || !old.get().consumer().equals(next.consumer()) || old.get().isReleased() != next.isReleased()) {
       old.ifPresent(it -> disown(it, stream::remove));
-      count(next.consumer(), 1);
-      stream.put(next.indexElement(state.name()));
+      if (next.isReleased()) {
+        countReleased(1);
+      } else {
+        count(next.consumer(), 1);
+        stream.put(next.indexElement(state.name()));
+      }
     }
     stream.put(next.element(state.name()));
   }
@@ -172,6 +208,10 @@ final class OpenGroup {
   }
 
   private void disown(Layout.Pending pending, Consumer<Bytes> remove) {
+    if (pending.isReleased()) {
+      countReleased(-1);
+      return;
+    }
     count(pending.consumer(), -1);
     stream.find(pending.indexElement(state.name()).name()).ifPresent(indexed -> remove.accept(indexed.name()));
   }

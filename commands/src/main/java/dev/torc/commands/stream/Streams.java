@@ -2,6 +2,7 @@ package dev.torc.commands.stream;
 
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
@@ -13,6 +14,7 @@ import dev.torc.protocol.command.error.StreamErrors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The commands on the entries of streams. It passes the others to {@link Groups} and {@link Descriptions}. */
 public record Streams(CommandRun run) {
@@ -23,6 +25,11 @@ public record Streams(CommandRun run) {
       case StreamCommand.Del del -> delete(del);
       case StreamCommand.DelEach del ->
         new Removals(run, OpenStream.open(run, del.key()), del.references()).delete(del);
+      case StreamCommand.Configure configure -> {
+        new Producers(run, existing(configure.key())).configure(configure);
+        yield RespValue.OK;
+      }
+      case StreamCommand.Remember remember -> remember(remember);
       case StreamCommand.SetId set -> setId(set);
       case StreamCommand.Len length -> RespValue.integer(OpenStream.view(run, length.key()).header().length());
       case StreamCommand.Range range -> {
@@ -66,11 +73,45 @@ public record Streams(CommandRun run) {
     if (!stream.exists() && !add.creates()) {
       return RespValue.NIL;
     }
+    if (add.producer().isEmpty()) {
+      return reply(append(stream, add, id -> {}));
+    }
+    var producers = new Producers(run, stream);
+    var producer = add.producer().get().name();
+    var message = add.producer().get().message().orElseGet(() -> producers.nameOf(add.fields()));
+    var earlier = producers.find(producer, message);
+    earlier.ifPresent(id -> producers.onDuplicate());
+    return reply(
+        earlier.orElseGet(() -> append(stream, add, id -> producers.remember(new Layout.Message(producer, message, id)))));
+  }
+
+  /** @param onAdded runs before the trimming, which may spill its writes */
+  private StreamId append(OpenStream stream, StreamCommand.Add add, Consumer<StreamId> onAdded) {
     var id = nextId(add, stream.header().lastId());
     stream.add(new StreamEntry(id, add.fields()));
+    onAdded.accept(id);
     stream.emit("xadd");
     trim(stream, add.trimming());
-    return reply(id);
+    return id;
+  }
+
+  private OpenStream existing(Bytes key) {
+    var stream = OpenStream.open(run, key);
+    CommandError.unless(stream.exists(), Errors.NO_SUCH_KEY);
+    return stream;
+  }
+
+  private RespValue remember(StreamCommand.Remember remember) {
+    var stream = existing(remember.key());
+    CommandError.unless(stream.find(Layout.entry(remember.id())).isPresent(), "ERR No such message in stream");
+    var producers = new Producers(run, stream);
+    var known = producers.find(remember.producer(), remember.message());
+    CommandError.unless(known.orElse(remember.id()).equals(remember.id()),
+        "ERR IID already exists for this producer with a different stream ID");
+    if (known.isEmpty()) {
+      producers.remember(new Layout.Message(remember.producer(), remember.message(), remember.id()));
+    }
+    return RespValue.OK;
   }
 
   private int trim(OpenStream stream, Trimming trimming) {
@@ -102,8 +143,7 @@ public record Streams(CommandRun run) {
   }
 
   private RespValue setId(StreamCommand.SetId set) {
-    var stream = OpenStream.open(run, set.key());
-    CommandError.unless(stream.exists(), Errors.NO_SUCH_KEY);
+    var stream = existing(set.key());
     var old = stream.header();
     CommandError.unless(!old.maxDeletedId().isAfter(set.lastId()), StreamErrors.BELOW_LAST_DELETED);
     CommandError.unless(old.length() == 0 || !stream.idAt(old.length() - 1).isAfter(set.lastId()),

@@ -73,6 +73,7 @@ public record Strings(CommandRun run) {
       case StrongCommand.Remove remove -> remove(remove);
       case StrongCommand.Add add -> add(add);
       case StrongCommand.AddDecimal add -> addDecimal(add);
+      case StrongCommand.AddWithin add -> new BoundedSums(run).add(add);
       case StrongCommand.Append append -> append(append);
       case StrongCommand.SetRange range -> setRange(range);
       case StrongCommand.SetBitFields fields -> setBits(fields);

@@ -11,6 +11,7 @@ public enum FuzzTarget {
   RESP,
   DUMP,
   PEER,
+  JSON,
   LUA,
   CJSON,
   CMSGPACK;
@@ -23,6 +24,7 @@ public enum FuzzTarget {
       case RESP -> ClientInput.checkCommands(input);
       case DUMP -> ClientInput.checkDump(input);
       case PEER -> PeerInput.check(input);
+      case JSON -> JsonInput.check(input);
       case LUA -> ScriptText.checkLua(input);
       case CJSON -> ScriptText.checkJson(input);
       case CMSGPACK -> ScriptText.checkMessagePack(input);
@@ -34,6 +36,7 @@ public enum FuzzTarget {
       case RESP -> ClientInput.commands();
       case DUMP -> ClientInput.dumps();
       case PEER -> PeerInput.frames();
+      case JSON -> JsonInput.seeds();
       case LUA -> ScriptText.lua();
       case CJSON -> ScriptText.json();
       case CMSGPACK -> ScriptText.messagePack();

@@ -50,6 +50,11 @@ final class ScriptText {
     public void log(int level, Bytes message) {}
 
     @Override
+    public long nanos() {
+      return 0;
+    }
+
+    @Override
     public boolean isOver() { return --turns < 0; }
   }
 

@@ -55,8 +55,7 @@ class InterpreterComparisonTest {
       "XAUTOCLAIM",
       "XINFO", "GEORADIUS", "GEORADIUS_RO", "GEORADIUSBYMEMBER", "GEOSEARCH", "GEOSEARCHSTORE", "PFCOUNT", "PFMERGE");
   private static final Set<String> VARYING = Set.of("radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
-      "idle", "inactive", "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added",
-      "iids-duplicates", "nacked-count");
+      "idle", "inactive");
 
   /** A write that creates the key K, for each way in which a value is stored. */
   private static final List<String> CREATIONS = List.of("SET K 1", "SETBIT K 400001 1", "HSET K a 1", "SADD K 1",
@@ -77,12 +76,12 @@ class InterpreterComparisonTest {
           events.filter(event -> !(MISSES_VARY.contains(words.getFirst()) && event.contains(":keymiss "))).toList());
     }
 
-    /** Leaves out what depends on the clock, on Redis's radix trees, or on features that Torc lacks. */
+    /** Leaves out what depends on the clock, or on Redis's radix trees. */
     private static RespValue timeless(List<String> words, RespValue reply) {
       var items = reply instanceof RespValue.MapReply map
           ? map.keysAndValues()
           : reply instanceof RespValue.Array array ? array.items() : null;
-      if (items == null || !List.of("XINFO", "XPENDING").contains(words.getFirst())) {
+      if (items == null || !List.of("XINFO", "XPENDING", "XREADGROUP").contains(words.getFirst())) {
         return reply;
       }
       var kept = new ArrayList<RespValue>();
@@ -131,6 +130,25 @@ class InterpreterComparisonTest {
   @ValueSource(ints = {2, 3})
   void randomCommandsOnHyperLogLogsAndPlacesHaveTheRepliesAndEventsOfRedis(int protocol) {
     assertThat(compare(protocol, CommandForms.SKETCHES_AND_PLACES)).hasSizeGreaterThan(12);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void randomCommandsOfRedis8HaveItsRepliesAndEvents(int protocol) {
+    assertThat(compare(protocol, CommandForms.OF_REDIS_8.repeat(2) + CommandForms.STREAMS)).contains("INCREX", "XNACK",
+        "XCFGSET", "XIDMPRECORD");
+  }
+
+  @Test
+  void eachRestoresTheReleasedEntriesAndTheProducersThatTheOtherHasDumped() {
+    var commands = new CommandForms(8, CommandForms.OF_REDIS_8 + CommandForms.STREAMS);
+    var forms = new TreeSet<Character>();
+    for (int i = 0; i < 1_000; i++) {
+      execute(commands.next());
+      checkRoundTrip(i % 2 == 0 ? "r0" : "i0");
+      forms.add(client.call("DUMP", "copy") == null ? '-' : text(execute(List.of("DUMP", "copy")).reply()).charAt(0));
+    }
+    assertThat(forms).as("the forms of Redis 7.0 and 8.8").contains((char) 19, (char) 27);
   }
 
   @Test

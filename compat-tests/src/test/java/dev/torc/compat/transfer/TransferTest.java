@@ -93,6 +93,21 @@ class TransferTest {
     assertThat(call(cluster.port(0), "SYNC").toString()).contains("no replication stream");
   }
 
+  /** The Redis of the tests lacks JSON. So the source is an export, with the commands that Redis would log behind it. */
+  @Test
+  void documentsReturnFromAnExportAndFollowTheirCommands() throws IOException {
+    var large = "[\"" + "x".repeat(300_000) + "\"]";
+    call(cluster.port(0), "JSON.MSET", "small", "$", "{\"n\":1}", "large", "$", large);
+    var file = directory.resolve("dump.rdb");
+    assertSucceeds(Program.run("redis-cli", "-p", Integer.toString(cluster.port(2)), "--rdb", file.toString()));
+    Files.writeString(file, RespSocket.command("JSON.NUMINCRBY", "small", "$.n", "2")
+        + RespSocket.command("JSON.SET", "later", ".", "true"), StandardOpenOption.APPEND);
+    call(cluster.port(0), "FLUSHALL");
+    assertSucceeds(run("import", file));
+    assertThat(call(cluster.port(1), "JSON.MGET", "small", "large", "later", "."))
+        .isEqualTo(List.of("{\"n\":3}", large, "true"));
+  }
+
   @Test
   @Tag("long")
   void aSnapshotOfValkeyReturnsFromABackupToRedis8() {

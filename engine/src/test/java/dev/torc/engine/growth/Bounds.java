@@ -53,6 +53,8 @@ final class Bounds {
       XINFO CONSUMERS x g; XINFO STREAM x FULL COUNT 2; !XGROUP CREATE x g# 0; !XGROUP SETID x g @
       XGROUP CREATECONSUMER team g c#; XDEL x @; XDELEX x DELREF IDS 1 @; XACKDEL x g IDS 1 @; !XSETID x 999999
       !XTRIM x MINID #; XADD x * f v; XADD x MINID # * f v; XADD acked MAXLEN 9999999 * f v
+      !XNACK x g FAIL IDS 1 @ FORCE; !XCFGSET x IDMP-MAXSIZE 9; !XIDMPRECORD x p # 900000; !XADD x IDMP p # * f v
+      !INCREX a UBOUND 9; !JSON.SET new . 1; EXISTS doc; TYPE doc
       """;
 
   /**
@@ -74,7 +76,7 @@ final class Bounds {
       HKEYS h; HVALS h; SMEMBERS s; SUNION s few; !SUNIONSTORE d s few; SDIFF s few; ZUNION 1 z; !ZUNIONSTORE d 1 z
       ZRANGE z 0 -1; SORT l ALPHA; SORT_RO s ALPHA; DUMP h; !COPY z d REPLACE; LPOS l ~@
       !LTRIM l % -1; !ZREMRANGEBYSCORE z 0 @; !XGROUP DESTROY x g
-      XPENDING x g IDLE 9999 - + 1
+      XPENDING x g IDLE 9999 - + 1; JSON.GET doc; JSON.MGET doc .; JSON.RESP doc; JSON.DEBUG MEMORY doc
       """;
 
   /**
@@ -90,6 +92,13 @@ final class Bounds {
       "!SETBIT whole 0 1; !SETRANGE whole $ v; !APPEND whole v; !BITFIELD whole INCRBY u4 $ 1",
       "the fields that have just expired, once", "!HGET old stays; !HSET stale new v",
       "the consumer's pending entries", "!XGROUP DELCONSUMER x g busy",
+      "a document, whatever the path", """
+          JSON.GET doc .n; !JSON.SET doc .n 2; !JSON.MSET doc .n 2; !JSON.MERGE doc .n 2; !JSON.DEL doc .n
+          !JSON.FORGET doc .n; !JSON.CLEAR doc .a; JSON.TYPE doc .n; !JSON.TOGGLE doc .t; !JSON.NUMINCRBY doc .n 1
+          !JSON.NUMMULTBY doc .n 2; !JSON.NUMPOWBY doc .n 2; JSON.STRLEN doc .s; !JSON.STRAPPEND doc .s "v"
+          JSON.OBJLEN doc; JSON.OBJKEYS doc; JSON.ARRLEN doc .a; JSON.ARRINDEX doc .a 1; !JSON.ARRAPPEND doc .a 1
+          !JSON.ARRINSERT doc .a 0 1; !JSON.ARRPOP doc .a; !JSON.ARRTRIM doc .a 0 0""",
+      "with `CLAIM`, the group's pending entries", "!XREADGROUP GROUP g d CLAIM 999999 COUNT 1 STREAMS x >",
       "the group's consumers", "XINFO CONSUMERS team g; XPENDING team g");
 
   /** In the order of a hash, removed elements lie evenly between the others. These forms pass them. */

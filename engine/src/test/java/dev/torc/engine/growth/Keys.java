@@ -65,7 +65,8 @@ final class Keys {
     commit(Stream.concat(lines("""
         SET a 1; SADD few ~500020 ~500021; HSET old stays v; XADD x 900000 f v; XREADGROUP GROUP g calm STREAMS x >
         SETBIT sparse 9 1; SETBIT sparse 40000 1; HSET stale stays v"""),
-        Stream.of("SETBIT sparse " + 8_192 * size + " 1", "SET whole " + value + " EX 9999", "APPEND bits " + value)));
+        Stream.of("SETBIT sparse " + 8_192 * size + " 1", "SET whole " + value + " EX 9999", "APPEND bits " + value,
+            "JSON.SET doc $ {\"s\":\"" + value + "\",\"a\":[1,2],\"n\":1,\"t\":true}")));
     bench.pass(10);
   }
 

@@ -18,11 +18,13 @@ public record ScoredCombination(SetOperation operation, List<Double> weights, Ag
   public enum Aggregate {
     SUM,
     MIN,
-    MAX;
+    MAX,
+    /** The sum of the weights, whatever the scores are. */
+    COUNT;
 
     double of(double a, double b) {
       return switch (this) {
-        case SUM -> numeric(a + b);
+        case SUM, COUNT -> numeric(a + b);
         case MIN -> b < a ? b : a;
         case MAX -> b > a ? b : a;
       };
@@ -38,7 +40,8 @@ public record ScoredCombination(SetOperation operation, List<Double> weights, Ag
       double weight = weights.isEmpty() ? 1 : weights.get(set);
       for (var member : sets.get(set)) {
         if (scores.containsKey(member.member())) {
-          scores.put(member.member(), combined(scores.get(member.member()), weight * member.score()));
+          double score = aggregate == Aggregate.COUNT ? weight : weight * member.score();
+          scores.put(member.member(), combined(scores.get(member.member()), score));
         }
       }
     }

@@ -162,11 +162,24 @@ public sealed interface DataCommand extends Command {
    * reply is the size of the result.
    */
   record BitOp(Operation operation, Bytes destination, List<Bytes> sources) implements Update {
+    /** Which bits the result has. */
     public enum Operation {
       AND,
       OR,
       XOR,
-      NOT
+      NOT,
+      /** Those of the first source that no other one has. */
+      DIFF,
+      /** Those of any other source that the first one lacks. */
+      DIFF1,
+      /** Those of the first source that any other one has too. */
+      ANDOR,
+      /** Those that exactly one source has. */
+      ONE;
+
+      public boolean comparesWithFirst() {
+        return this == DIFF || this == DIFF1 || this == ANDOR;
+      }
     }
 
     @Override

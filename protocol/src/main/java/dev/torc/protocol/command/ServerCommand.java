@@ -5,6 +5,7 @@ import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Commands about one node: its figures, its settings, and its view of the cluster. */
 public sealed interface ServerCommand extends Command {
@@ -63,6 +64,36 @@ public sealed interface ServerCommand extends Command {
   record ClusterReplicas(Bytes node) implements ServerCommand {}
 
   record ClusterKeySlot(Bytes key) implements ServerCommand {}
+
+  /**
+   * CLUSTER SLOT-STATS: the numbers of keys in the slots that are announced at this node.
+   *
+   * @param order empty for that of the slots
+   */
+  record ClusterSlotStats(int firstSlot, int lastSlot, Optional<Order> order, int limit) implements ServerCommand {
+    /** By the number of keys. */
+    public enum Order {
+      ASC,
+      DESC
+    }
+  }
+
+  /**
+   * HOTKEYS START.
+   *
+   * @param count of the keys to report
+   * @param durationMillis {@link Long#MAX_VALUE} until HOTKEYS STOP
+   * @param slots ascending; empty for all
+   */
+  record HotKeysStart(boolean tracksCpu, boolean tracksNet, int count, long durationMillis, List<Integer> slots)
+      implements
+        ServerCommand {}
+
+  record HotKeysStop() implements ServerCommand {}
+
+  record HotKeysGet() implements ServerCommand {}
+
+  record HotKeysReset() implements ServerCommand {}
 
   /** @param count -1 for all */
   record SlowLogGet(long count) implements ServerCommand {}

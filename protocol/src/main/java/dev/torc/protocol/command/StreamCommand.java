@@ -39,9 +39,19 @@ public sealed interface StreamCommand extends CollectionCommand {
    *
    * @param millis of the id; empty for the present time
    * @param sequence of the id; empty for the next one
+   * @param producer if the stream remembers its message, nothing is added, and the reply is the earlier id
    */
   record Add(Bytes key, OptionalLong millis, OptionalLong sequence, List<Bytes> fields, Trimming trimming,
-      boolean creates) implements OfOneKey {}
+      boolean creates, Optional<Producer> producer) implements OfOneKey {}
+
+  /** @param message the producer's own id of the entry; empty if it follows from the fields */
+  record Producer(Bytes name, Optional<Bytes> message) {}
+
+  /** XCFGSET: OK. A change makes the stream forget the messages of all producers. */
+  record Configure(Bytes key, OptionalLong durationSeconds, OptionalLong maxMessages) implements OfOneKey {}
+
+  /** XIDMPRECORD: OK. The stream remembers that a message of a producer is this entry. */
+  record Remember(Bytes key, Bytes producer, Bytes message, StreamId id) implements OfOneKey {}
 
   /** XTRIM: the number of removed entries. */
   record Trim(Bytes key, Trimming trimming) implements OfOneKey {}
@@ -71,8 +81,12 @@ public sealed interface StreamCommand extends CollectionCommand {
   /** XRANGE, XREVRANGE: the entries between two ids, both included. */
   record Range(Bytes key, StreamId first, StreamId last, boolean isReversed, long count) implements Query {}
 
-  /** The consumer of XREADGROUP. */
-  record Reader(Bytes group, Bytes consumer, boolean acknowledges) {}
+  /**
+   * The consumer of XREADGROUP.
+   *
+   * @param claimIdleMillis before new entries, it gets the pending ones that have been idle for so long
+   */
+  record Reader(Bytes group, Bytes consumer, boolean acknowledges, OptionalLong claimIdleMillis) {}
 
   /** Where XREAD or XREADGROUP begins in one stream. */
   sealed interface Start {
@@ -124,6 +138,23 @@ public sealed interface StreamCommand extends CollectionCommand {
 
   /** XACK: the number of entries that were pending. */
   record Ack(Bytes key, Bytes group, List<StreamId> ids) implements OfGroup {}
+
+  /**
+   * XNACK: the number of entries that now belong to no consumer, so that any consumer can claim them at once.
+   *
+   * @param deliveries replaces their number of deliveries, whatever the mode is
+   * @param forces whether entries are released that are not pending
+   */
+  record Release(Bytes key, Bytes group, Mode mode, List<StreamId> ids, OptionalLong deliveries, boolean forces)
+      implements
+        OfGroup {
+    /** The last delivery does not count, it counts, or the number of deliveries becomes the greatest one. */
+    public enum Mode {
+      SILENT,
+      FAIL,
+      FATAL
+    }
+  }
 
   /** Which pending entries a consumer takes over, and whether the reply has only their ids. */
   record Claimant(Bytes consumer, long leastIdleMillis, boolean onlyIds) {}

@@ -62,6 +62,19 @@ public sealed interface StrongCommand extends Command {
   /** INCRBYFLOAT: the sum, in the format of {@code FloatText}. A key that does not exist counts as 0. */
   record AddDecimal(Bytes key, BigDecimal by) implements OfOneKey {}
 
+  /**
+   * INCREX: the new value and what was added. A sum beyond the bounds changes nothing, unless it saturates.
+   *
+   * @param isDecimal whether the numbers are those of INCRBYFLOAT, or else integers of 64 bits
+   * @param expiry empty: the expiry time does not change. {@link Expiry#NONE} is PERSIST
+   * @param keepsExpiry whether only a key without an expiry gets this one
+   */
+  record AddWithin(Bytes key, BigDecimal by, boolean isDecimal, Bounds bounds, Optional<Expiry> expiry,
+      boolean keepsExpiry) implements OfOneKey {
+    /** Both are included. */
+    public record Bounds(BigDecimal lower, BigDecimal upper, boolean saturates) {}
+  }
+
   /** APPEND: the new length. */
   record Append(Bytes key, Bytes value) implements OfOneKey {}
 

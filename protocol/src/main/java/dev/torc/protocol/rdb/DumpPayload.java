@@ -23,6 +23,9 @@ public final class DumpPayload {
   private static final int VERSION = 10;
   /** The version of Redis 7.4, which is the first one whose fields expire. */
   private static final int VERSION_WITH_EXPIRIES = 12;
+  /** The version of Redis 8.8, which is the first one whose streams have released entries. */
+  private static final int VERSION_WITH_RELEASES = 14;
+
   /** The version of Valkey 9. */
   private static final int LAST_KNOWN_VERSION = 80;
   private static final int FOOTER_BYTES = 10;
@@ -74,7 +77,7 @@ public final class DumpPayload {
   public static Bytes of(DumpedStream stream) {
     var out = new RdbWriter(32 * stream.entries().size());
     stream.write(out);
-    return withFooter(out, VERSION);
+    return withFooter(out, stream.fitsRedis7() ? VERSION : VERSION_WITH_RELEASES);
   }
 
   public static Bytes of(DumpedDocument document) {

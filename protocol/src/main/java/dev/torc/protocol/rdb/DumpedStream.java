@@ -1,6 +1,7 @@
 package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ProducerLimits;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
@@ -10,11 +11,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 8.8, and writes that of Redis 7.0.
+ * A payload with released entries or with a state of producers needs that of Redis 8.8. A file never has it.
  *
  * <p>
  * The entries are in listpacks. Each begins with its numbers of live and deleted entries and a list of field names. An
@@ -25,15 +29,15 @@ import java.util.stream.IntStream;
  * @param added the number of entries that the stream has ever had
  */
 public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId maxDeletedId, long added,
-    List<Group> groups) implements DumpPayload.Content {
+    List<Group> groups, Producers producers) implements DumpPayload.Content {
   private static final int OF_REDIS_5 = 15;
   /** With the counters of entries. */
   private static final int OF_REDIS_7 = 19;
   /** With a second time for each consumer. */
   private static final int OF_REDIS_7_2 = 21;
-  /** With the ids by which producers repeat an entry. Torc drops them. */
+  /** With the ids by which producers repeat an entry. */
   private static final int OF_REDIS_8_6 = 26;
-  /** With pending entries that no consumer has. Torc gives them to a consumer with an empty name. */
+  /** With pending entries that no consumer has. */
   private static final int OF_REDIS_8_8 = 27;
   static final int WRITTEN_FORM = OF_REDIS_7;
   private static final int DELETED = 1;
@@ -41,8 +45,47 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
   private static final int NODE_BYTES = 4_096;
   private static final long UNKNOWN = -1;
 
-  /** @param pending ascending */
-  public record Group(Bytes name, StreamId lastId, long entriesRead, List<Consumer> consumers, List<Pending> pending) {}
+  /**
+   * @param pending ascending
+   * @param released those of them that have no consumer, in the order of their release
+   */
+  public record Group(Bytes name, StreamId lastId, long entriesRead, List<Consumer> consumers, List<Pending> pending,
+      List<StreamId> released) {
+    public Group(Bytes name, StreamId lastId, long entriesRead, List<Consumer> consumers, List<Pending> pending) {
+      this(name, lastId, entriesRead, consumers, pending, List.of());
+    }
+
+    /** The released entries go to the consumer with the empty name. They stay idle since 1970. */
+    private Group withoutReleased() {
+      boolean isKnown = released.isEmpty() || consumers.stream().anyMatch(it -> it.name.size() == 0);
+      return new Group(name, lastId, entriesRead,
+          isKnown ? consumers : Stream.concat(Stream.of(new Consumer(Bytes.EMPTY, 0)), consumers.stream()).toList(),
+          pending);
+    }
+  }
+
+  /** What the stream remembers for the idempotent XADD. */
+  public record Producers(ProducerLimits limits, List<Message> messages, long added, long duplicates) {
+    public static final Producers NONE = new Producers(ProducerLimits.DEFAULT, List.of(), 0, 0);
+  }
+
+  /** @param name the producer's own id of the entry */
+  public record Message(Bytes producer, Bytes name, StreamId id) {}
+
+  public DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId maxDeletedId, long added,
+      List<Group> groups) {
+    this(entries, lastId, maxDeletedId, added, groups, Producers.NONE);
+  }
+
+  /** Whether the form of Redis 7.0 holds all of it. */
+  boolean fitsRedis7() {
+    return producers.equals(Producers.NONE) && groups.stream().allMatch(it -> it.released.isEmpty());
+  }
+
+  /** What Redis 7.0 and format 6 can hold of it. */
+  public DumpedStream forRedis7() {
+    return new DumpedStream(entries, lastId, maxDeletedId, added, groups.stream().map(Group::withoutReleased).toList());
+  }
 
   public record Consumer(Bytes name, long seenMillis) {}
 
@@ -55,7 +98,7 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
   }
 
   DumpedStream withEntries(List<StreamEntry> others) {
-    return new DumpedStream(others, lastId, maxDeletedId, added, groups);
+    return new DumpedStream(others, lastId, maxDeletedId, added, groups, producers);
   }
 
   StreamId firstId() {
@@ -66,7 +109,7 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
 
   void write(RdbWriter out) {
     var nodes = nodes();
-    writeNodes(nodes, out.u8(WRITTEN_FORM).size(nodes.size()));
+    writeNodes(nodes, out.u8(fitsRedis7() ? WRITTEN_FORM : OF_REDIS_8_8).size(nodes.size()));
     writeState(entries.size(), firstId(), out);
   }
 
@@ -96,8 +139,20 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
     write(lastId, out.size(length));
     write(first, out);
     write(maxDeletedId, out).size(added).size(groups.size());
-    groups.forEach(group -> write(group, out));
-    return out;
+    boolean isOfRedis8 = !fitsRedis7();
+    groups.forEach(group -> write(group, isOfRedis8, out));
+    return isOfRedis8 ? writeProducers(out) : out;
+  }
+
+  private RdbWriter writeProducers(RdbWriter out) {
+    var byProducer = new TreeMap<Bytes, List<Message>>();
+    producers.messages.forEach(it -> byProducer.computeIfAbsent(it.producer, name -> new ArrayList<>()).add(it));
+    out.size(producers.limits.durationSeconds()).size(producers.limits.maxMessages()).size(byProducer.size());
+    byProducer.forEach((name, messages) -> {
+      out.text(name).size(messages.size());
+      messages.forEach(it -> write(it.id, out.text(it.name)));
+    });
+    return out.size(producers.added).size(producers.duplicates);
   }
 
   private static List<Bytes> strings(List<StreamEntry> node) {
@@ -128,18 +183,26 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
     return Bytes.of(Long.toString(number));
   }
 
-  private static void write(Group group, RdbWriter out) {
+  private static void write(Group group, boolean isOfRedis8, RdbWriter out) {
+    var released = new TreeSet<>(group.released);
     write(group.lastId, out.text(group.name)).size(group.entriesRead).size(group.pending.size());
     var byConsumer = new TreeMap<Bytes, List<StreamId>>();
     for (var pending : group.pending) {
       writeRaw(pending.id, out).little(pending.deliveredMillis, Long.BYTES).size(pending.deliveries);
-      byConsumer.computeIfAbsent(pending.consumer, name -> new ArrayList<>()).add(pending.id);
+      if (!released.contains(pending.id)) {
+        byConsumer.computeIfAbsent(pending.consumer, name -> new ArrayList<>()).add(pending.id);
+      }
     }
     out.size(group.consumers.size());
     for (var consumer : group.consumers) {
       var ids = byConsumer.getOrDefault(consumer.name, List.of());
-      out.text(consumer.name).little(consumer.seenMillis, Long.BYTES).size(ids.size());
+      out.text(consumer.name).little(consumer.seenMillis, Long.BYTES)
+          .little(consumer.seenMillis, isOfRedis8 ? Long.BYTES : 0).size(ids.size());
       ids.forEach(id -> writeRaw(id, out));
+    }
+    if (isOfRedis8) {
+      out.size(group.released.size());
+      group.released.forEach(id -> writeRaw(id, out));
     }
   }
 
@@ -184,10 +247,8 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
       var group = readGroup(form, in, id -> seen.countUpTo(id, lastId));
       RdbReader.check(groups.put(group.name, group) == null);
     }
-    if (form >= OF_REDIS_8_6) {
-      skipProducers(in);
-    }
-    return new DumpedStream(List.of(), lastId, maxDeletedId, added, List.copyOf(groups.values()));
+    return new DumpedStream(List.of(), lastId, maxDeletedId, added, List.copyOf(groups.values()),
+        form >= OF_REDIS_8_6 ? readProducers(in) : Producers.NONE);
   }
 
   interface Entries {
@@ -223,16 +284,21 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
   }
 
   /** Two limits, each producer with its own ids and those of their entries, and two counters. */
-  private static void skipProducers(RdbReader in) {
-    in.skipNumbers(2);
+  private static Producers readProducers(RdbReader in) {
+    var limits = new ProducerLimits(in.size(), in.size());
+    RdbReader.check(limits.isValid());
+    var messages = new ArrayList<Message>();
+    var names = new TreeSet<Bytes>();
     for (long producers = in.size(); producers > 0; producers--) {
-      in.skipString();
-      for (long ids = in.size(); ids > 0; ids--) {
-        in.skipString();
-        readId(in);
+      var producer = in.string();
+      RdbReader.check(names.add(producer) || in.hasSkipped());
+      var own = new TreeSet<Bytes>();
+      for (long left = in.size(); left > 0; left--) {
+        messages.add(new Message(in.again(producer), in.string(), readId(in)));
+        RdbReader.check(own.add(messages.getLast().name) || in.hasSkipped());
       }
     }
-    in.skipNumbers(2);
+    return new Producers(limits, messages, Math.max(in.size(), messages.size()), in.size());
   }
 
   private static void readNode(StreamId base, Iterator<Bytes> strings, Seen entries, RdbReader in) {
@@ -270,7 +336,7 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
   }
 
   /**
-   * Each pending entry must belong to exactly one consumer.
+   * Each pending entry must belong to exactly one consumer, or be released.
    *
    * @param estimate of the entries that a group with this last id has read, for a form without that number
    */
@@ -291,23 +357,22 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
       in.little(form >= OF_REDIS_7_2 ? Long.BYTES : 0);
       readOwned(consumer.name, in, unowned, owned);
     }
-    if (form >= OF_REDIS_8_8 && readOwned(Bytes.EMPTY, in, unowned, owned) > 0) {
-      consumers.putIfAbsent(Bytes.EMPTY, new Consumer(Bytes.EMPTY, 0));
-    }
+    var released = form >= OF_REDIS_8_8 ? readOwned(Bytes.EMPTY, in, unowned, owned) : List.<StreamId>of();
     RdbReader.check(unowned.isEmpty());
-    return new Group(name, lastId, entriesRead, List.copyOf(consumers.values()), List.copyOf(owned.values()));
+    return new Group(name, lastId, entriesRead, List.copyOf(consumers.values()), List.copyOf(owned.values()), released);
   }
 
-  /** Gives the next ids to a consumer, and returns their number. */
-  private static long readOwned(Bytes consumer, RdbReader in, Map<StreamId, Pending> unowned,
+  /** Gives the next ids to a consumer, and returns them. */
+  private static List<StreamId> readOwned(Bytes consumer, RdbReader in, Map<StreamId, Pending> unowned,
       Map<StreamId, Pending> owned) {
-    long count = in.size();
-    for (long left = count; left > 0; left--) {
+    var ids = new ArrayList<StreamId>();
+    for (long left = in.size(); left > 0; left--) {
       var pending = unowned.remove(id(in.bytes(StreamId.BYTES)));
       RdbReader.check(pending != null);
       owned.put(pending.id, new Pending(pending.id, in.again(consumer), pending.deliveredMillis, pending.deliveries));
+      ids.add(pending.id);
     }
-    return count;
+    return ids;
   }
 
   private static StreamId readId(RdbReader in) {

@@ -88,7 +88,7 @@ public final class RdbFileWriter {
     spool.drain(payload -> writeContent(DumpPayload.read(payload, Integer.MAX_VALUE)));
     writeContent(last.content());
     if (last.content() instanceof DumpedStream stream) {
-      write(stream.writeState(count, firstId, new RdbWriter(64)));
+      write(stream.forRedis7().writeState(count, firstId, new RdbWriter(64)));
     }
   }
 

@@ -32,6 +32,9 @@ public interface ScriptHost {
   /** @param level from 0 (debug) to 3 (warning) */
   void log(int level, Bytes message);
 
+  /** For {@code os.clock}: a steady time, of which only differences count. */
+  long nanos();
+
   /** Whether the run must end, since its time is over. Asked every few thousand steps. */
   boolean isOver();
 }

@@ -38,6 +38,7 @@ public final class Libraries {
         .set("table", TableLibrary.table())
         .set("string", STRING_FUNCTIONS)
         .set("math", MathLibrary.table())
+        .set("os", new LibraryTable("os", 1).add("clock", Libraries::clock).build())
         .set("cjson", JsonLibrary.table())
         .set("struct", StructLibrary.table())
         .set("cmsgpack", MessagePackLibrary.table())
@@ -47,6 +48,11 @@ public final class Libraries {
       globals.set("KEYS", false).set("ARGV", false);
     }
     return protect(globals);
+  }
+
+  /** In seconds, with the resolution of C's {@code clock}. */
+  private static Object clock(Arguments in) {
+    return Math.floorDiv(in.machine().host().nanos(), 1_000) / 1e6;
   }
 
   /** A table whose missing fields are errors. */

@@ -29,7 +29,7 @@ public final class OrderedSizes {
   /** Whether the reply may have what a key of any type holds. That of an increment is short. */
   public static boolean mayReturnValues(Command command, List<Bytes> words) {
     return switch (command) {
-      case StrongCommand.Add _,HashCommand.IncrBy _,SortedSetCommand.IncrBy _ -> false;
+      case StrongCommand.Add _,StrongCommand.AddWithin _,HashCommand.IncrBy _,SortedSetCommand.IncrBy _ -> false;
       // Their keys lack the flag for reads, as in Redis.
       case StreamCommand.Claim _,StreamCommand.AutoClaim _ -> true;
       default -> CommandTable.find(words).keyUses(words).stream().anyMatch(KeyUse::isRead);

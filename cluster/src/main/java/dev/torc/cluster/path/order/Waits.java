@@ -15,6 +15,7 @@ import dev.torc.cluster.path.request.RequestId;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
@@ -80,6 +81,13 @@ public final class Waits {
     wait.resume(wait::begin);
   }
 
+  /** Only the first reader of a line polls. No notice says that an entry has become idle, so CLAIM has its own lines. */
+  private static Bytes lineOf(StreamCommand.Reader reader) {
+    return reader.claimIdleMillis().isEmpty()
+        ? reader.group()
+        : Bytes.of(new ByteWriter(32).u8(0).i64(reader.claimIdleMillis().getAsLong()).bytes(reader.group()).toArray());
+  }
+
   private void onStocked(Key key) {
     if (key.bytes().size() <= LONGEST_STOCKED_BYTES && stocked.add(key) && stocked.size() > MOST_STOCKED) {
       stocked.remove(stocked.iterator().next());
@@ -134,7 +142,7 @@ public final class Waits {
     @Override
     public Optional<Bytes> group() {
       return command instanceof StreamCommand.Read read
-          ? read.reader().map(StreamCommand.Reader::group)
+          ? read.reader().map(Waits::lineOf)
           : Optional.of(command instanceof ListCommand ? OF_LISTS : OF_SORTED_SETS);
     }
 

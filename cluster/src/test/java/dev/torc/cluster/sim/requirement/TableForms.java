@@ -20,8 +20,8 @@ import java.util.stream.Stream;
  * begin with a percent sign.
  */
 final class TableForms {
-  /** Strings, strings with contexts, hashes, sets, sorted sets, lists, streams and HyperLogLogs. */
-  static final String KINDS = "svhezlrp";
+  /** Strings, strings with contexts, hashes, sets, sorted sets, lists, streams, HyperLogLogs, JSON. */
+  static final String KINDS = "svhezlrpj";
 
   /** Commands on all keys of a database. */
   static final List<String> LISTINGS = List.of("SCAN 0 COUNT 7", "KEYS *", "DBSIZE", "KV.SIZE", "RANDOMKEY");
@@ -37,6 +37,13 @@ final class TableForms {
       HTTL|HPTTL|HEXPIRETIME <H> FIELDS 2 <M> <M>; KV.GET <H> FIELD <M> |LEVEL+%read; SSCAN <E> 0; SREM <E> <M>
       KV.SET <H> <V> FIELD <M> |LEVEL+%write; ZRANDMEMBER <Z> 100; BZMPOP 0 1 <Z> MIN; BRPOPLPUSH <L> <L> 0
       GEORADIUSBYMEMBER_RO <Z> <M> <D> km; SORT_RO <L>|<E> ALPHA; KV.LRANGE <L>++ 100
+      INCREX <S> |UBOUND+<P> |SATURATE |EX+9000000; XNACK <R> <G> FAIL|SILENT IDS 2 <I> <I> |FORCE
+      XCFGSET <R> IDMP-MAXSIZE <P>; XIDMPRECORD <R> c <M> <I>; BITOP DIFF|ONE <S> <S> <S>
+      JSON.SET|JSON.MERGE j<P> $|$.b {"a":[1],"n":1,"s":"x","t":true}; JSON.MSET j<P> $ {"a":[]} j<P> $.n <N>
+      JSON.GET|JSON.TYPE|JSON.STRLEN|JSON.ARRLEN|JSON.OBJLEN|JSON.OBJKEYS|JSON.RESP j<P> $..*|.; JSON.MGET j<P> j<P> $
+      JSON.DEL|JSON.FORGET|JSON.CLEAR|JSON.TOGGLE|JSON.ARRPOP j<P> $..a|$..t|$; JSON.DEBUG MEMORY j<P>
+      JSON.NUMINCRBY|JSON.NUMMULTBY|JSON.NUMPOWBY|JSON.ARRAPPEND|JSON.ARRINDEX j<P> $..* <P>
+      JSON.ARRINSERT|JSON.ARRTRIM j<P> $..a 0 <P>; JSON.STRAPPEND j<P> $..s "y"; GET|INCR j<P>
       """;
   private static final String WITH_CONTEXTS = """
       KV.GET <S> |LEVEL+%read|R+2 |AFTER+%context; KV.GET <S> |LEVEL+%read |MAXSTALE+500; GET|DEL|STRLEN|INCR <S>
@@ -46,8 +53,8 @@ final class TableForms {
       """;
 
   private static final CommandParser PARSER = new CommandParser();
-  private static final Pattern KEY = Pattern.compile("[shezlrpk]\\d|x|lex");
-  private static final Pattern FIRST_KEY = Pattern.compile("<([SHEZLR])>|\\b([pk])<P>| (x|lex) ");
+  private static final Pattern KEY = Pattern.compile("[shezlrpjk]\\d|x|lex");
+  private static final Pattern FIRST_KEY = Pattern.compile("<([SHEZLR])>|\\b([pjk])<P>| (x|lex) ");
   private static final Map<Character, String> FORMS = byKind();
 
   private final RandomGenerator random;
@@ -121,6 +128,7 @@ final class TableForms {
       case 'z' -> handle.equals("z2") ? "ZADD % 0 a 0 b 0 0 0 1" : "ZADD % 1 a 2 b -1 0 0.5 1";
       case 'l' -> "RPUSH % a b 0 1 a";
       case 'r' -> "XADD % 1-1 a 1";
+      case 'j' -> "JSON.SET % $ {\"a\":[1,2],\"n\":0}";
       case 'p' -> "PFADD % a b";
       default -> handle.equals("s0") ? "KV.SET % 10" : "SET % 10";
     }, handle);
@@ -134,6 +142,7 @@ final class TableForms {
       case 'z' -> "ZRANGE % 0 -1 WITHSCORES";
       case 'l' -> "LRANGE % 0 -1";
       case 'r' -> "XINFO STREAM % FULL COUNT 0";
+      case 'j' -> "JSON.GET %";
       default -> "GET %";
     }, key);
   }

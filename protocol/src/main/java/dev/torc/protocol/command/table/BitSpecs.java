@@ -24,7 +24,7 @@ final class BitSpecs {
     group.row("BITPOS key bit [start [end [BYTE | BIT]]]", -3, "readonly merges", KeyRange.ONE, "2.8.7",
         "O(N) where N is the length of the range.", "Finds the first bit that is 1, or 0, in a string value.",
         BitParsing::bitPos);
-    group.row("BITOP <AND | OR | XOR | NOT> destkey key [key ...]", -4,
+    group.row("BITOP <AND | OR | XOR | NOT | DIFF | DIFF1 | ANDOR | ONE> destkey key [key ...]", -4,
         "write merges denyoom key:OW+update key:RO+access",
         KeyRange.BEHIND_OPERATION, "2.6.0", "O(N) where N is the length of the longest value.",
         "Combines string values bit by bit and stores the result.", BitParsing::bitOp);

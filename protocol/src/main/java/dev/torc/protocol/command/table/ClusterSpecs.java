@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.parse.server.LoadParsing;
 import dev.torc.protocol.command.parse.server.ServerParsing;
 import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
@@ -52,5 +53,9 @@ final class ClusterSpecs {
     cluster.row("GETKEYSINSLOT slot count", 4, "stale tip:nondeterministic_output", KeyRange.NONE, "3.0.0",
         "O(N) where N is the number of keys asked for.", "Returns the key names in a hash slot.",
         ServerParsing::keysInSlot);
+    cluster.row("SLOT-STATS <SLOTSRANGE start-slot=integer end-slot=integer | ORDERBY metric [LIMIT limit] "
+        + "[ASC | DESC]>", -4, "loading " + CHANGING + " tip:request_policy:all_shards", KeyRange.NONE, "8.2.0",
+        "O(N) where N is the number of slots.", "Returns the numbers of keys in the slots of a node.",
+        LoadParsing::slotStats);
   }
 }

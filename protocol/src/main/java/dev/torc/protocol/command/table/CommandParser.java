@@ -43,7 +43,7 @@ public final class CommandParser {
   public Command parse(List<Bytes> words) {
     var spec = commands.find(words.get(0));
     if (spec == null) {
-      return new Command.Refused(Errors.unknownCommand(words));
+      return new Command.Refused(AbsentFeatures.error(words.get(0)).orElseGet(() -> Errors.unknownCommand(words)));
     }
     if (spec.isContainer() && words.size() > 1) {
       var subcommand = spec.index().find(words.get(1));

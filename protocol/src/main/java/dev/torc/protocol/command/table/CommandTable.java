@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class CommandTable {
   private static final List<CommandSpec> COMMANDS = Stream
       .of(StringSpecs.rows(), BitSpecs.rows(), GenericSpecs.rows(), SortSpecs.rows(), ConnectionSpecs.rows(),
-          ServerSpecs.rows(),
+          ServerSpecs.rows(), HotKeySpecs.rows(),
           ClusterSpecs.rows(), HashSpecs.rows(), SetSpecs.rows(), SortedSetSpecs.rows(), ListSpecs.rows(),
           StreamSpecs.rows(), GeoSpecs.rows(), JsonSpecs.rows(),
           KvSpecs.rows(), SentinelSpecs.rows(),

@@ -178,27 +178,27 @@ final class SortedSetSpecs {
   }
 
   private static void combinations(CommandGroup group) {
-    group.row("ZINTER numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX>] "
+    group.row("ZINTER numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX | COUNT>] "
         + "[WITHSCORES]", -3, "readonly merges movablekeys", KeyRange.COUNTED, "6.2.0",
         "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number of "
             + "input sorted sets and M being the number of elements in the resulting sorted set.",
         "Returns the intersect of multiple sorted sets.",
         SortedSetParsing.combine(SetOperation.INTERSECTION, "zinter"));
     group.row("ZINTERSTORE destination numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | "
-        + "MIN | MAX>]", -4, "write merges denyoom movablekeys key:OW+update key:RO+access",
+        + "MIN | MAX | COUNT>]", -4, "write merges denyoom movablekeys key:OW+update key:RO+access",
         KeyRange.DESTINATION_AND_COUNTED, "2.0.0",
         "O(N*K)+O(M*log(M)) worst case with N being the smallest input sorted set, K being the number of "
             + "input sorted sets and M being the number of elements in the resulting sorted set.",
         "Stores the intersect of multiple sorted sets in a key.",
         SortedSetParsing.combineStore(SetOperation.INTERSECTION, "zinterstore"));
-    group.row("ZUNION numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX>] "
+    group.row("ZUNION numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | MIN | MAX | COUNT>] "
         + "[WITHSCORES]", -3, "readonly merges movablekeys", KeyRange.COUNTED, "6.2.0",
         "O(N)+O(M*log(M)) with N being the sum of the sizes of the input sorted sets, and M being the "
             + "number of elements in the resulting sorted set.",
         "Returns the union of multiple sorted sets.",
         SortedSetParsing.combine(SetOperation.UNION, "zunion"));
     group.row("ZUNIONSTORE destination numkeys key [key ...] [WEIGHTS weight [weight ...]] [AGGREGATE <SUM | "
-        + "MIN | MAX>]", -4, "write merges denyoom movablekeys key:OW+update key:RO+access",
+        + "MIN | MAX | COUNT>]", -4, "write merges denyoom movablekeys key:OW+update key:RO+access",
         KeyRange.DESTINATION_AND_COUNTED, "2.0.0",
         "O(N)+O(M log(M)) with N being the sum of the sizes of the input sorted sets, and M being the "
             + "number of elements in the resulting sorted set.",

@@ -33,7 +33,8 @@ final class StreamSpecs {
   }
 
   private static void writes(CommandGroup group) {
-    group.row("XADD key [NOMKSTREAM]" + REFERENCES + " [" + TRIMMING + "] <* | id> field value [field value ...]", -5,
+    group.row("XADD key [NOMKSTREAM]" + REFERENCES + " [IDMPAUTO pid | IDMP pid iid] [" + TRIMMING
+        + "] <* | id> field value [field value ...]", -5,
         "write denyoom fast key:RW+update" + VARYING, KeyRange.ONE, "5.0.0",
         "O(1), and O(N) for N entries that are trimmed.",
         "Appends an entry to a stream. Creates the key if it doesn't exist.", StreamParsing::add);
@@ -51,6 +52,11 @@ final class StreamSpecs {
     group.row("XSETID key last-id [ENTRIESADDED entries-added=integer] [MAXDELETEDID max-deleted-id]", -3,
         "write denyoom fast key:RW+update", KeyRange.ONE, "5.0.0", "O(1)", "Sets the last id of a stream.",
         StreamParsing::setId);
+    group.row("XCFGSET key [IDMP-DURATION duration=integer] [IDMP-MAXSIZE maxsize=integer]", -2,
+        "write fast key:RW+update", KeyRange.ONE, "8.6.0", "O(N) where N is the number of remembered messages.",
+        "Sets how long a stream remembers the messages of idempotent producers.", StreamParsing::configure);
+    group.row("XIDMPRECORD key pid iid stream-id", 5, "write denyoom fast key:RW+update", KeyRange.ONE, "8.6.2", "O(1)",
+        "Remembers an entry as the message of an idempotent producer.", StreamParsing::remember);
   }
 
   private static void reads(CommandGroup group) {
@@ -66,15 +72,19 @@ final class StreamSpecs {
         "readonly merges:without_block blocking movablekeys key:RO+access @blocking", KeyRange.STREAMS, "5.0.0",
         RETURNED,
         "Returns the entries of streams after an id. Can wait for an entry.", StreamParsing.read(false));
-    group.row("XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key [key ...] "
-        + "id [id ...]", -7, "write blocking movablekeys key:RO+access @blocking", KeyRange.STREAMS_OF_GROUP, "5.0.0",
-        RETURNED, "Delivers new or pending entries to a consumer of a group. Can wait for an entry.",
+    group.row("XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [CLAIM min-idle-time=integer] "
+        + "[NOACK] STREAMS key [key ...] id [id ...]", -7, "write blocking movablekeys key:RO+access @blocking",
+        KeyRange.STREAMS_OF_GROUP, "5.0.0", RETURNED + " CLAIM passes all pending entries.",
+        "Delivers new or pending entries to a consumer of a group. Can wait for an entry.",
         StreamParsing.read(true));
   }
 
   private static void pending(CommandGroup group) {
     group.row("XACK key group id [id ...]", -4, "write fast key:RW+update", KeyRange.ONE, "5.0.0", NAMED,
         "Acknowledges entries, so that they are no longer pending in a group.", GroupParsing::acknowledge);
+    group.row("XNACK key group <SILENT | FAIL | FATAL>" + IDS + " [RETRYCOUNT count] [FORCE]", -7,
+        "write fast key:RW+update", KeyRange.ONE, "8.8.0", NAMED,
+        "Releases pending entries, so that any consumer can claim them at once.", GroupParsing::release);
     group.row("XPENDING key group [[IDLE min-idle-time=integer] start=string end=string count [consumer]]", -3,
         "readonly" + VARYING, KeyRange.ONE, "5.0.0",
         "O(N) where N is the number of pending entries in the range, up to the last one returned.",

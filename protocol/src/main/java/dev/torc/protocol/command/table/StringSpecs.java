@@ -10,6 +10,7 @@ import dev.torc.protocol.command.StrongCommand.Add;
 import dev.torc.protocol.command.StrongCommand.Append;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.command.parse.data.BitParsing;
+import dev.torc.protocol.command.parse.data.BoundedAddParsing;
 import dev.torc.protocol.command.parse.data.KeyParsing;
 import dev.torc.protocol.command.parse.data.SetParsing;
 import dev.torc.protocol.command.parse.data.StrongParsing;
@@ -111,6 +112,10 @@ final class StringSpecs {
         "Takes a number from the integer value of a key.", StrongParsing::decrBy);
     group.row("INCRBYFLOAT key double", 3, CHANGE, KeyRange.ONE, "2.6.0", "O(1)",
         "Adds a number to the decimal value of a key.", StrongParsing::incrByFloat);
+    group.row("INCREX key [BYFLOAT increment=double | BYINT increment] [LBOUND lowerbound] [UBOUND upperbound] "
+        + "[SATURATE] [EX seconds | PX milliseconds | EXAT unix-time-seconds | PXAT unix-time-milliseconds | PERSIST] "
+        + "[ENX]", -2, CHANGE, KeyRange.ONE, "8.8.0", "O(1)",
+        "Adds a number to the value of a key within bounds, and sets its expiry.", BoundedAddParsing::parse);
     group.row("APPEND key value", 3, CHANGE + " key:RW+insert", KeyRange.ONE, "2.0.0",
         "O(N) where N is the number of written bytes.",
         "Appends a string to the value of a key.", words -> new Append(words.get(1), words.get(2)));

@@ -90,6 +90,7 @@ public final class CommandMeters {
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final HotKeys hotKeys = new HotKeys();
+  private final HotKeySession hotKeySession = new HotKeySession(hotKeys);
   private final SlowLog slowLog = new SlowLog();
   private final Traffic traffic = new Traffic();
   private final ProcessFigures process = new ProcessFigures();
@@ -230,6 +231,10 @@ public final class CommandMeters {
     atReset = now;
     byName.values().forEach(calls -> calls.durations.reset());
     errorsByCode.clear();
+  }
+
+  public HotKeySession hotKeySession() {
+    return hotKeySession;
   }
 
   public HotKeys hotKeys() {

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The keys that most requests of this node's clients use. Each event loop samples one request of {@value #ONE_IN}, and
@@ -86,6 +87,38 @@ public final class HotKeys {
     }
   }
 
+  /** The samples from one moment on, for HOTKEYS. It counts until it is ended, or its time is over. */
+  public final class Tally {
+    private final Window window;
+    private final long durationMillis;
+    private final Predicate<Bytes> includes;
+
+    private Tally(long nowMillis, long durationMillis, Predicate<Bytes> includes) {
+      this.window = new Window(nowMillis);
+      this.durationMillis = durationMillis;
+      this.includes = includes;
+    }
+
+    public void end() {
+      synchronized (HotKeys.this) {
+        tally = tally == this ? null : tally;
+      }
+    }
+
+    /** The keys with the most certain samples, and the numbers of requests that these stand for. */
+    public List<Map.Entry<Bytes, Long>> busiest(int count) {
+      synchronized (HotKeys.this) {
+        return window.counters.entrySet().stream()
+            .map(it -> Map.entry(it.getKey().key, (long) ONE_IN * (it.getValue().count - it.getValue().tookOver)))
+            .sorted(Map.Entry.<Bytes, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey)).limit(count)
+            .toList();
+      }
+    }
+  }
+
+  /** Null if there is none. */
+  private Tally tally;
+
   private Window last = new Window(0);
   private Window current = new Window(0);
 
@@ -93,6 +126,15 @@ public final class HotKeys {
   public synchronized void add(int database, Bytes key, long nowMillis) {
     turn(nowMillis);
     current.add(Name.of(database, key));
+    if (tally != null && nowMillis - tally.window.sinceMillis < tally.durationMillis && tally.includes.test(key)) {
+      tally.window.add(Name.of(0, key));
+    }
+  }
+
+  /** Ends an earlier tally. As in Redis, it tells no databases apart. */
+  public synchronized Tally beginTally(long nowMillis, long durationMillis, Predicate<Bytes> includes) {
+    tally = new Tally(nowMillis, durationMillis, includes);
+    return tally;
   }
 
   private void turn(long nowMillis) {

@@ -67,6 +67,11 @@ public final class Functions {
     }
 
     @Override
+    public long nanos() {
+      return SystemClock.nanos();
+    }
+
+    @Override
     public boolean isOver() { return isLate.getAsBoolean(); }
   }
 

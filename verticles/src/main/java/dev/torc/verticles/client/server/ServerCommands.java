@@ -40,6 +40,7 @@ public final class ServerCommands {
   private final NodeState node;
   private final Runnable stop;
   private final TimeReports times;
+  private final LoadReports load;
   private final RuntimeSettings settings;
   private final ClusterReplies cluster;
   private final AclCommands users;
@@ -51,6 +52,7 @@ public final class ServerCommands {
     this.node = node;
     this.stop = stop;
     this.times = new TimeReports(node);
+    this.load = new LoadReports(vertx, node);
     this.policies = policies;
     this.users = users;
     this.settings = node.settings();
@@ -178,6 +180,11 @@ public final class ServerCommands {
       case ServerCommand.ClusterLinks links -> cluster.links();
       case ServerCommand.ClusterReplicas replicas -> cluster.replicasOf(replicas.node().text());
       case ServerCommand.ClusterKeySlot slot -> RespValue.integer(Slot.of(slot.key()));
+      case ServerCommand.ClusterSlotStats asked -> load.slotStats(asked);
+      case ServerCommand.HotKeysStart start -> load.start(start);
+      case ServerCommand.HotKeysStop _ -> load.stop();
+      case ServerCommand.HotKeysGet _ -> load.hotKeys();
+      case ServerCommand.HotKeysReset _ -> load.reset();
       case ServerCommand.SlowLogGet get -> times.slowLog(get.count(), by.identity().user());
       case ServerCommand.SlowLogLen length -> RespValue.integer(node.meters().slowLog().size());
       case ServerCommand.SlowLogReset reset -> {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -122,6 +123,35 @@ class ServerCommandsTest extends SharedNode {
     assertThat(client.ask("INFO hotkeys")).containsPattern(
         "# Hotkeys\r\nhotkey0:requests_per_second=\\d+,share=\\d+\\.\\d,db=3,key=\"hot\\\\\"key\"\r\n");
     assertThat(client.ask("INFO")).doesNotContain("# Hotkeys");
+  }
+
+  @Test
+  void hotKeysRanksByRequestsAndHasNoFigureThatIsNotCounted() {
+    assertThat(client.ask("HOTKEYS START METRICS 2 CPU NET COUNT 1 SLOTS 3 12182 7 8")).isEqualTo("+OK");
+    client.askAll(Collections.nCopies(1_000, "MGET foo bar bar").toArray(String[]::new));
+    assertThat(client.ask("HOTKEYS STOP")).isEqualTo("+OK");
+    var report = client.ask("HOTKEYS GET");
+    assertThat(report).contains("'tracking-active', :0, 'sample-ratio', :50, 'selected-slots', [[:7, :8], [:12182]]",
+        "total-cpu-time-user-ms").containsPattern("'by-requests', \\['foo', :\\d+]").doesNotContain("by-cpu", "by-net");
+    client.askAll(Collections.nCopies(200, "GET foo").toArray(String[]::new));
+    assertThat(client.askAll("HOTKEYS GET", "HOTKEYS RESET", "HOTKEYS GET")).containsExactly(report, "+OK", "nil");
+  }
+
+  @Test
+  void slotStatsCountTheKeysOfSlotsAndRefuseOtherMetrics() {
+    client.askAll("FLUSHALL", "MSET {foo}1 a {foo}2 b bar c", "INFO keyspace");
+    assertThat(client.askAll("CLUSTER SLOT-STATS ORDERBY KEY-COUNT LIMIT 2", "CLUSTER SLOT-STATS SLOTSRANGE 5060 5061",
+        "CLUSTER SLOT-STATS ORDERBY key-count ASC LIMIT 1", "CLUSTER SLOT-STATS ORDERBY CPU-USEC")).containsExactly(
+            "[[:12182, ['key-count', :2]], [:5061, ['key-count', :1]]]",
+            "[[:5060, ['key-count', :0]], [:5061, ['key-count', :1]]]", "[[:0, ['key-count', :0]]]",
+            "-ERR Unrecognized sort metric for ORDERBY.");
+  }
+
+  @Test
+  void aCommandOfAFeatureThatTorcLacksSaysSo() {
+    assertThat(client.askAll("ft.search index *", "VADD v", "ARSET a 0 x", "TS.ADD t * 1", "BF.ADD b x"))
+        .zipSatisfy(List.of("search", "vector sets", "arrays", "time series", "probabilistic types"),
+            (reply, feature) -> assertThat(reply).startsWith("-ERR unknown command").endsWith("Redis's " + feature));
   }
 
   @Test

@@ -72,6 +72,8 @@ public final class BitParsing {
   public static Command bitOp(List<Bytes> words) {
     var operation = Words.oneOf(words.get(1), Operation.values(), Errors.SYNTAX);
     Words.refuseIf(operation == Operation.NOT && words.size() != 4, Errors.BIT_NOT);
+    Words.refuseIf(operation.comparesWithFirst() && words.size() < 5,
+        "ERR BITOP " + operation + " must be called with at least two source keys.");
     return new DataCommand.BitOp(operation, words.get(2), Words.from(words, 3));
   }
 

@@ -11,6 +11,7 @@ import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The commands on the consumer groups of streams. */
 public final class GroupParsing {
@@ -77,6 +78,41 @@ public final class GroupParsing {
     } catch (RefusedException refused) {
       return byGroup(words.get(1), words.get(2), refused, RespValue.ZERO);
     }
+  }
+
+  /** Redis looks the group up before it parses the rest. */
+  public static Command release(List<Bytes> words) {
+    try {
+      return released(words);
+    } catch (RefusedException refused) {
+      return byGroup(words.get(1), words.get(2), refused,
+          RespValue.error(StreamErrors.noKeyOrGroup(words.get(1), words.get(2))));
+    }
+  }
+
+  private static Command released(List<Bytes> words) {
+    var mode = Words.oneOf(words.get(3), StreamCommand.Release.Mode.values(),
+        "ERR mode must be SILENT, FAIL, or FATAL");
+    List<Bytes> ids = List.of();
+    var deliveries = OptionalLong.empty();
+    boolean forces = false;
+    for (int at = 4; at < words.size(); at++) {
+      if (Words.isOption(words, at, "IDS")) {
+        long count = Words.atLeast(words.get(++at), 1, "ERR numids must be a positive integer");
+        Words.refuseIf(count >= words.size() - at, "ERR number of IDs doesn't match numids");
+        ids = words.subList(at + 1, at + 1 + (int) count);
+        at += ids.size();
+      } else if (Words.isOption(words, at, "RETRYCOUNT")) {
+        deliveries = OptionalLong.of(Words.integer(words.get(++at)));
+        Words.refuseIf(deliveries.getAsLong() < 0, "ERR Invalid RETRYCOUNT value, must be >= 0");
+      } else if (words.get(at).isWord("FORCE")) {
+        forces = true;
+      } else {
+        throw new RefusedException("ERR Unrecognized XNACK option '" + words.get(at) + "'");
+      }
+    }
+    Words.refuseIf(ids.isEmpty(), "ERR syntax error, expected IDS keyword");
+    return new StreamCommand.Release(words.get(1), words.get(2), mode, StreamParsing.ids(ids, 0), deliveries, forces);
   }
 
   public static Command pending(List<Bytes> words) {

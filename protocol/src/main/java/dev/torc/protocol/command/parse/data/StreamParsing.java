@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ProducerLimits;
 import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
@@ -91,6 +92,7 @@ public final class StreamParsing {
     private StreamId minId = StreamId.ZERO;
     private OptionalLong limit = OptionalLong.empty();
     private Optional<References> references = Optional.empty();
+    private Optional<StreamCommand.Producer> producer = Optional.empty();
     private boolean hasRule;
     private boolean isApproximate;
     private boolean creates = true;
@@ -104,12 +106,25 @@ public final class StreamParsing {
           limit = OptionalLong.of(notNegative(words.get(++at), "ERR The LIMIT argument must be >= 0."));
         } else if (adds && words.get(at).isWord("NOMKSTREAM")) {
           creates = false;
+        } else if (adds && (Words.isOption(words, at, "IDMPAUTO")
+            || (Words.isOption(words, at, "IDMP") && at + 2 < words.size()))) {
+          readProducer(words);
         } else if (references.isEmpty() && References.of(words.get(at)).isPresent()) {
           references = References.of(words.get(at));
         } else {
           break;
         }
       }
+    }
+
+    private void readProducer(List<Bytes> words) {
+      Words.refuseIf(producer.isPresent(), SYNTAX + "IDMP/IDMPAUTO specified multiple times");
+      boolean isNamed = words.get(at).isWord("IDMP");
+      var name = words.get(++at);
+      Words.refuseIf(name.size() == 0, SYNTAX + (isNamed ? "IDMP" : "IDMPAUTO") + " requires a non-empty producer ID");
+      var message = isNamed ? Optional.of(words.get(++at)) : Optional.<Bytes>empty();
+      Words.refuseIf(isNamed && message.get().size() == 0, SYNTAX + "IDMP requires a non-empty idempotent ID");
+      producer = Optional.of(new StreamCommand.Producer(name, message));
     }
 
     private void readRule(List<Bytes> words) {
@@ -146,18 +161,55 @@ public final class StreamParsing {
       millis = OptionalLong.of(id.millis());
       sequence = isOpen ? sequence : OptionalLong.of(id.sequence());
     }
+    Words.refuseIf(options.producer.isPresent() && millis.isPresent(),
+        SYNTAX + "IDMP/IDMPAUTO can be used only with auto-generated IDs");
     var trimming = options.trimming(false);
     int fields = words.size() - options.at - 1;
     Words.refuseArityIf(fields < 2 || fields % 2 == 1, "xadd");
     Words.refuseIf(millis.orElse(1) == 0 && sequence.orElse(1) == 0, StreamErrors.ZERO_ID);
     return new StreamCommand.Add(words.get(1), millis, sequence, Words.from(words, options.at + 1), trimming,
-        options.creates);
+        options.creates, options.producer);
   }
 
   public static Command trim(List<Bytes> words) {
     var options = new TrimOptions(words, false);
     Words.refuseIf(options.at < words.size(), Errors.SYNTAX);
     return new StreamCommand.Trim(words.get(1), options.trimming(true));
+  }
+
+  // ---- idempotent producers
+
+  /** Redis looks the key up before it parses the options. */
+  public static Command configure(List<Bytes> words) {
+    var seconds = OptionalLong.empty();
+    var messages = OptionalLong.empty();
+    try {
+      for (int at = 2; at < words.size(); at += 2) {
+        if (Words.isOption(words, at, "IDMP-DURATION")) {
+          seconds = setting(seconds, words.get(at + 1), "IDMP-DURATION", ProducerLimits.MAX_SECONDS, "seconds");
+        } else {
+          Words.refuseIf(!Words.isOption(words, at, "IDMP-MAXSIZE"), Errors.SYNTAX);
+          messages = setting(messages, words.get(at + 1), "IDMP-MAXSIZE", ProducerLimits.MAX_MESSAGES, "entries");
+        }
+      }
+      Words.refuseIf(words.size() == 2, "ERR At least one parameter must be specified");
+      return new StreamCommand.Configure(words.get(1), seconds, messages);
+    } catch (RefusedException refused) {
+      return byType(words.get(1), refused, Errors.NO_SUCH_KEY);
+    }
+  }
+
+  private static OptionalLong setting(OptionalLong earlier, Bytes word, String name, long max, String unit) {
+    Words.refuseIf(earlier.isPresent(), "ERR " + name + " specified multiple times");
+    long number = Words.integer(word);
+    Words.refuseIf(number < 1 || number > max, "ERR " + name + " must be between 1 and " + max + " " + unit);
+    return OptionalLong.of(number);
+  }
+
+  public static Command remember(List<Bytes> words) {
+    Words.refuseIf(words.get(2).size() == 0, "ERR producer ID must be non-empty");
+    Words.refuseIf(words.get(3).size() == 0, "ERR idempotent ID must be non-empty");
+    return new StreamCommand.Remember(words.get(1), words.get(2), words.get(3), id(words.get(4)));
   }
 
   // ---- other commands
@@ -256,6 +308,7 @@ public final class StreamParsing {
   public static Parsing read(boolean isOfGroup) {
     return words -> {
       var waitMillis = OptionalLong.empty();
+      var claimIdleMillis = OptionalLong.empty();
       long count = 0;
       int groupAt = 0;
       boolean acknowledges = false;
@@ -265,6 +318,8 @@ public final class StreamParsing {
           waitMillis = OptionalLong.of(waitMillis(words.get(++at)));
         } else if (Words.isOption(words, at, "COUNT")) {
           count = Words.integer(words.get(++at));
+        } else if (Words.isOption(words, at, "CLAIM")) {
+          claimIdleMillis = claimIdleMillis(words.get(++at), isOfGroup);
         } else if (Words.isOption(words, at, "GROUP") && at + 2 < words.size()) {
           Words.refuseIf(!isOfGroup, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
           groupAt = at + 1;
@@ -281,10 +336,17 @@ public final class StreamParsing {
               : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.");
       Words.refuseIf(isOfGroup && groupAt == 0, "ERR Missing GROUP option for XREADGROUP");
       var reader = isOfGroup
-          ? Optional.of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges))
+          ? Optional.of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges, claimIdleMillis))
           : Optional.<StreamCommand.Reader>empty();
       return read(Words.from(words, at + 1), count < 1 ? StreamCommand.ALL : count, reader, waitMillis);
     };
+  }
+
+  private static OptionalLong claimIdleMillis(Bytes word, boolean isOfGroup) {
+    Words.refuseIf(!isOfGroup, "ERR The CLAIM option is only supported by XREADGROUP. You called XREAD instead.");
+    long millis = Words.integer(word, "ERR min-idle-time is not an integer or out of range");
+    Words.refuseIf(millis < 0, "ERR min-idle-time must be a positive integer");
+    return OptionalLong.of(millis);
   }
 
   /** @param streams the keys, and then an id for each */
