@@ -50,11 +50,13 @@ record Architecture(String root) {
    * packages on one line do not import each other. The empty name is the package itself, without the packages below it.
    */
   private static final Map<String, List<List<String>>> ORDER = Map.ofEntries(
-      Map.entry("protocol", List.of(List.of(""), List.of("resp", "binary", "json"), List.of("rdb"), List.of("command.error"),
-          List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
-          List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl"))),
+      Map.entry("protocol",
+          List.of(List.of(""), List.of("resp", "binary", "json"), List.of("rdb"), List.of("command.error"),
+              List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
+              List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl"))),
       Map.entry("commands",
-          List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream", "json"), List.of("type"), List.of(""),
+          List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream", "json"), List.of("type"),
+              List.of(""),
               List.of("program"))),
       Map.entry("script",
           List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),

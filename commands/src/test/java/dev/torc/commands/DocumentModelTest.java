@@ -73,7 +73,9 @@ class DocumentModelTest {
   private static Object value(Random random, int depth) {
     int kind = random.nextInt(depth == 0 ? 3 : 8);
     if (kind < 3) {
-      return kind < 2 ? (Object) random.nextLong(4) : List.<Object>of("null", 0.5, "\"[\\\\\"", "\"}\"").get(random.nextInt(4));
+      return kind < 2
+          ? (Object) random.nextLong(4)
+          : List.<Object>of("null", 0.5, "\"[\\\\\"", "\"}\"").get(random.nextInt(4));
     }
     var map = new LinkedHashMap<String, Cell>();
     random.ints(random.nextInt(5), 0, NAMES.size()).boxed().toList()
@@ -93,7 +95,8 @@ class DocumentModelTest {
       case 5 -> new Step("[1:" + (1 + index) + "]", cell -> items(cell, 1, 1 + index));
       case 6 -> new Step("[?(@.b)]", cell -> children(cell).stream().filter(it -> member(it, "b").count() > 0));
       default -> new Step("[?(@>=" + (1 + index) + ")]",
-          cell -> children(cell).stream().filter(it -> it.value instanceof Number number && number.doubleValue() >= 1 + index));
+          cell -> children(cell).stream()
+              .filter(it -> it.value instanceof Number number && number.doubleValue() >= 1 + index));
     };
   }
 
@@ -102,7 +105,7 @@ class DocumentModelTest {
   void randomChangesHaveTheEffectsOfATree(long seed) {
     random = new Random(seed);
     int matched = 0;
-    for (int round = 0; round < 1_000; round++) {
+    for (int round = 0; round < 2_000; round++) {
       var root = new Cell(value(random, 4));
       model.execute("JSON.SET d $ " + text(root));
       for (int i = 0; i < 3 && !model.ask("EXISTS d").equals("0"); i++) {
@@ -116,7 +119,8 @@ class DocumentModelTest {
         assertThat(model.ask("JSON.GET d " + path)).as("%s in %s", path, before).isEqualTo(text(matches));
         var command = change(root, path.toString(), matches);
         assertThat(model.ask("JSON.GET d")).as("%s on %s", command, before)
-            .isEqualTo(command.startsWith("JSON.DEL") && !matches.isEmpty() && children(root).isEmpty() ? "nil" : text(root));
+            .isEqualTo(
+                command.startsWith("JSON.DEL") && !matches.isEmpty() && children(root).isEmpty() ? "nil" : text(root));
         matched += matches.isEmpty() ? 0 : 1;
       }
     }

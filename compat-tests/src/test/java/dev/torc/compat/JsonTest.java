@@ -2,13 +2,14 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.environment.Requirement;
 import dev.torc.cluster.environment.TestSize;
+import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.client.ClusterWork;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.Packages;
+import dev.torc.compat.process.Program;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import java.time.Duration;
@@ -63,7 +64,8 @@ class JsonTest {
       assertThat(ask(other, refused.replace("#", key))).as(refused).contains("WRONGTYPE");
     }
     assertThat(Stream.of("MGET #", "EXISTS #", "TYPE #", "SCAN 0 MATCH # COUNT 999 TYPE rejson-rl", "EXPIRE # 900",
-        "COPY # #2", "RENAME #2 #3", "JSON.NUMINCRBY #3 . 1", "JSON.GET #3", "PERSIST #3", "TYPE #3", "SET # 7", "GET #",
+        "COPY # #2", "RENAME #2 #3", "JSON.NUMINCRBY #3 . 1", "JSON.GET #3", "PERSIST #3", "TYPE #3", "SET # 7",
+        "GET #",
         "DEL #3", "RPUSH #3 a").map(line -> ask(other, line.replace("#", key)))).containsExactly("[null]", "1",
             "ReJSON-RL", "[0, [" + key + "]]", "1", "1", "OK", "6", "6", "1", "ReJSON-RL", "OK", "7", "1", "1");
   }

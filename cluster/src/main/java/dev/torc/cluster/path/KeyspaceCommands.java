@@ -250,7 +250,8 @@ public record KeyspaceCommands(KeyRequests requests, long keysLimitBytes) {
       Consumer<Stream<Key>> then) {
     requests.readFacts(keys.stream().map(Key::bytes).toList(), by.withSession(Optional.empty()),
         found -> ValueReplies.type(found, requests.loop()).map(ValueType::word), reply, types -> then.accept(
-            IntStream.range(0, keys.size()).filter(i -> types.get(i).filter(type::equalsIgnoreCase).isPresent()).mapToObj(keys::get)));
+            IntStream.range(0, keys.size()).filter(i -> types.get(i).filter(type::equalsIgnoreCase).isPresent())
+                .mapToObj(keys::get)));
   }
 
   /** ASYNC changes nothing. A deletion that went on after the reply would remove later writes. */

@@ -35,7 +35,9 @@ public record Content(boolean isTombstone, Payload payload, long expiresAtMillis
       throw new IllegalArgumentException("a count in a tombstone or a collection");
     }
     payload = counter.isCount() ? counter.text() : payload;
-    collection = isTombstone && collection.type() == ValueType.JSON ? collection.ended(VersionVector.EMPTY) : collection;
+    collection = isTombstone && collection.type() == ValueType.JSON
+        ? collection.ended(VersionVector.EMPTY)
+        : collection;
     collection = collection.equals(CollectionState.NOTHING) ? CollectionState.NOTHING : collection;
     counter = counter.equals(Counter.NONE) ? Counter.NONE : counter;
   }

@@ -48,7 +48,8 @@ final class ValueChanges {
       case JsonCommand.StrAppend append -> append(append.value());
       case JsonCommand.ArrInsert insert -> insert(insert);
       case JsonCommand.ArrPop pop -> pop(pop);
-      case JsonCommand.ArrTrim trim -> reply(change("json.arrtrim", JsonValue::isArray, it -> trim(trim, it)), NO_ARRAY);
+      case JsonCommand.ArrTrim trim ->
+        reply(change("json.arrtrim", JsonValue::isArray, it -> trim(trim, it)), NO_ARRAY);
     };
   }
 

@@ -347,7 +347,7 @@ record Groups(CommandRun run) {
     deleted.forEach(group::release);
     for (var old : taken.keySet()) {
       group.onActive(claimant.consumer());
-      group.assign(Optional.of(old), 
+      group.assign(Optional.of(old),
           old.deliveredTo(claimant.consumer(), run.input().nowMillis(), !claimant.onlyIds()));
     }
     group.save();

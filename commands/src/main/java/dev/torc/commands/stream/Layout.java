@@ -32,8 +32,8 @@ import java.util.stream.Stream;
  * 10 id producer message  empty: the messages of all producers, the oldest first
  * </pre>
  *
- * The name of a group, a consumer or a producer has its length first if more follows. The header always exists, so an empty stream
- * has an element.
+ * The name of a group, a consumer or a producer has its length first if more follows. The header always exists, so an
+ * empty stream has an element.
  */
 final class Layout {
   private static final Bytes ENTRY = Bytes.of(new byte[] {0});

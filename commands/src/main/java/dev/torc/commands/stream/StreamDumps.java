@@ -58,7 +58,8 @@ public final class StreamDumps {
   /** The releases get the numbers from 0 on, which are below those of all later ones. */
   private static void add(CommandRun run, DumpedStream.Group group, List<KeyElement> elements) {
     run.count(0, (long) group.name().size() * (group.pending().size() + group.consumers().size()));
-    elements.add(new Layout.Group(group.name(), group.lastId(), group.entriesRead(), group.released().size()).element());
+    elements
+        .add(new Layout.Group(group.name(), group.lastId(), group.entriesRead(), group.released().size()).element());
     var releases = new TreeMap<StreamId, Integer>();
     group.released().forEach(id -> releases.put(id, releases.size()));
     var counts = new TreeMap<Bytes, Long>();
@@ -74,7 +75,8 @@ public final class StreamDumps {
     }
     for (var it : group.consumers()) {
       long pending = counts.getOrDefault(it.name(), 0L);
-      elements.add(new Layout.Consumer(it.name(), it.seenMillis(), pending, it.seenMillis(), true).element(group.name()));
+      elements
+          .add(new Layout.Consumer(it.name(), it.seenMillis(), pending, it.seenMillis(), true).element(group.name()));
     }
   }
 

@@ -82,7 +82,8 @@ public record Streams(CommandRun run) {
     var earlier = producers.find(producer, message);
     earlier.ifPresent(id -> producers.onDuplicate());
     return reply(
-        earlier.orElseGet(() -> append(stream, add, id -> producers.remember(new Layout.Message(producer, message, id)))));
+        earlier
+            .orElseGet(() -> append(stream, add, id -> producers.remember(new Layout.Message(producer, message, id)))));
   }
 
   /** @param onAdded runs before the trimming, which may spill its writes */

@@ -94,7 +94,8 @@ record Form(String shapes, String marks, String template, String inRedis) {
       case "$n" -> List.of(Integer.toString(shape.elements()));
       case "$ids=small" -> withSmallValues(shape.ids());
       case "$large" -> List.of(Scale.value(shape.elements() - 1));
-      case "$document" -> List.of("{\"a\":[1,2],\"n\":1,\"t\":true,\"s\":\"" + "x".repeat(Scale.value(0).length() / 2) + "\"}");
+      case "$document" ->
+        List.of("{\"a\":[1,2],\"n\":1,\"t\":true,\"s\":\"" + "x".repeat(Scale.value(0).length() / 2) + "\"}");
       case "$empty" -> List.of("");
       case "$script" -> List.of(SCRIPT);
       case "$sha" -> List.of(SCRIPT_SHA);

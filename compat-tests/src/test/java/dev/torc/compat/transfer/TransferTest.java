@@ -93,7 +93,9 @@ class TransferTest {
     assertThat(call(cluster.port(0), "SYNC").toString()).contains("no replication stream");
   }
 
-  /** The Redis of the tests lacks JSON. So the source is an export, with the commands that Redis would log behind it. */
+  /**
+   * The Redis of the tests lacks JSON. So the source is an export, with the commands that Redis would log behind it.
+   */
   @Test
   void documentsReturnFromAnExportAndFollowTheirCommands() throws IOException {
     var large = "[\"" + "x".repeat(300_000) + "\"]";

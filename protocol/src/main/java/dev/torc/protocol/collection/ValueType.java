@@ -23,7 +23,9 @@ public enum ValueType {
   public boolean isString() { return this == STRING || this == SEGMENTS; }
 
   /** Whether the record of the key holds the whole value, so that there are no elements. */
-  public boolean isWhole() { return this == STRING || this == JSON; }
+  public boolean isWhole() {
+    return this == STRING || this == JSON;
+  }
 
   /** As TYPE returns it, and SCAN expects it. */
   public String word() {

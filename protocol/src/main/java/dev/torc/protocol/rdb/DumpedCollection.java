@@ -64,7 +64,8 @@ final class DumpedCollection {
       case SET -> SET;
       case SORTED_SET -> SORTED_SET;
       case HASH -> firstExpiry != 0 ? HASH_WITH_EXPIRIES : HASH;
-      case STRING, SEGMENTS, STREAM, JSON -> throw new IllegalArgumentException("a " + type.word() + " has another form");
+      case STRING, SEGMENTS, STREAM, JSON ->
+        throw new IllegalArgumentException("a " + type.word() + " has another form");
     };
   }
 

@@ -9,7 +9,8 @@ import dev.torc.protocol.resp.QuotedWord;
 /**
  * A key on its way from one store to another, or a part of a large one. So no key needs to fit into memory.
  *
- * @param content a string, a document, elements, or entries of a stream. Only the last part of a stream has its ids and groups
+ * @param content a string, a document, elements, or entries of a stream. Only the last part of a stream has its ids and
+ *   groups
  */
 public record DumpedPart(Head head, DumpPayload.Content content, boolean isFirst, boolean isLast) {
   /** @param expiresAtMillis 0 for never */

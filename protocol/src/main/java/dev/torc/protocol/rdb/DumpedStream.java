@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 8.8, and writes that of Redis 7.0.
- * A payload with released entries or with a state of producers needs that of Redis 8.8. A file never has it.
+ * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 8.8, and writes that of Redis 7.0. A payload with
+ * released entries or with a state of producers needs that of Redis 8.8. A file never has it.
  *
  * <p>
  * The entries are in listpacks. Each begins with its numbers of live and deleted entries and a list of field names. An

@@ -268,7 +268,8 @@ final class KeyState {
     if (!content.isCollection()) {
       return content.isTombstone() || hasExpiredBesideValue(content)
           ? Optional.empty()
-          : Optional.of(new Root(content.collection().type(), payload(KeyCopy.OWN, shown.get()), content.expiresAtMillis()));
+          : Optional
+              .of(new Root(content.collection().type(), payload(KeyCopy.OWN, shown.get()), content.expiresAtMillis()));
     }
     boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten()
         ? !content.isTombstone() || head.isBehind || survives && !isCleared()

@@ -81,7 +81,9 @@ public final class Waits {
     wait.resume(wait::begin);
   }
 
-  /** Only the first reader of a line polls. No notice says that an entry has become idle, so CLAIM has its own lines. */
+  /**
+   * Only the first reader of a line polls. No notice says that an entry has become idle, so CLAIM has its own lines.
+   */
   private static Bytes lineOf(StreamCommand.Reader reader) {
     return reader.claimIdleMillis().isEmpty()
         ? reader.group()

@@ -9,7 +9,7 @@ import java.util.Locale;
 final class CommandDocs {
   private static final List<String> GROUPS = List.of("string", "hash", "set", "sorted-set", "list", "stream", "bitmap",
       "hyperloglog", "geo", "generic",
-      "connection", "server", "cluster", "sentinel",
+      "json", "connection", "server", "cluster", "sentinel",
       "torc", "pubsub", "transactions", "scripting");
 
   private static final String TERMS = """
@@ -44,7 +44,7 @@ final class CommandDocs {
       | | `context` | covers all siblings |
       | | `siblings` | An array of maps, latest first, the one of `value` included. Empty if the key has no value. \
       Each map has `value` (nil for a deletion), `ttl` (milliseconds, -1 for none) and `written` (Unix milliseconds). \
-      A collection has an empty `value`, and a `type` |
+      A collection has an empty `value`. A collection or a document also has a `type` |
       | | `level` | the level of the read |
       | | `replicas` | how many replicas the answer rests on |
       | | `stale` | how many milliseconds ago the answer was surely complete; nil if unknown |

@@ -336,7 +336,8 @@ public final class StreamParsing {
               : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.");
       Words.refuseIf(isOfGroup && groupAt == 0, "ERR Missing GROUP option for XREADGROUP");
       var reader = isOfGroup
-          ? Optional.of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges, claimIdleMillis))
+          ? Optional
+              .of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges, claimIdleMillis))
           : Optional.<StreamCommand.Reader>empty();
       return read(Words.from(words, at + 1), count < 1 ? StreamCommand.ALL : count, reader, waitMillis);
     };
