@@ -65,8 +65,7 @@ class JsonTest {
     }
     assertThat(Stream.of("MGET #", "EXISTS #", "TYPE #", "SCAN 0 MATCH # COUNT 999 TYPE rejson-rl", "EXPIRE # 900",
         "COPY # #2", "RENAME #2 #3", "JSON.NUMINCRBY #3 . 1", "JSON.GET #3", "PERSIST #3", "TYPE #3", "SET # 7",
-        "GET #",
-        "DEL #3", "RPUSH #3 a").map(line -> ask(other, line.replace("#", key)))).containsExactly("[null]", "1",
+        "GET #", "DEL #3", "RPUSH #3 a").map(line -> ask(other, line.replace("#", key)))).containsExactly("[null]", "1",
             "ReJSON-RL", "[0, [" + key + "]]", "1", "1", "OK", "6", "6", "1", "ReJSON-RL", "OK", "7", "1", "1");
   }
 

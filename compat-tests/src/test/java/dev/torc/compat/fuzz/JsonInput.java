@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 final class JsonInput {
   private static final CommandParser PARSER = new CommandParser();
   private static final CommandInterpreter INTERPRETER = new CommandInterpreter(new CommandLimits(1 << 16, 1 << 20));
-  private static final String DOCUMENT = "{\"a\":[1,2.5,{\"b\":\"x\\n\",\"a\":[[],null]}],\"c\":{\"b\":true},\"r\":\"^x\"}";
+  private static final String DOCUMENT = "{\"a\":[1,2.5,{\"b\":\"x\\n\",\"a\":[[],null]}],"
+      + "\"c\":{\"b\":true},\"r\":\"^x\"}";
 
   private static final List<String> COMMANDS = List.of("JSON.GET d INDENT _ #", "JSON.RESP d #", "JSON.SET d # {}",
       "JSON.MERGE d # {\"b\":null}", "JSON.NUMMULTBY d # 3", "JSON.STRAPPEND d # \"y\"", "JSON.ARRINSERT d # -1 0",

@@ -97,7 +97,9 @@ final class CommandDocs {
       if (CommandTable.commands().stream().noneMatch(spec -> spec.group().equals(group))) {
         continue;
       }
-      page.append("\n## ").append(group.substring(0, 1).toUpperCase(Locale.ROOT)).append(group.substring(1))
+      int capitals = group.equals("json") ? group.length() : 1;
+      page.append("\n## ").append(group.substring(0, capitals).toUpperCase(Locale.ROOT))
+          .append(group.substring(capitals))
           .append("\n\n| command | what it does | since | cost | merges |\n|---|---|---|---|---|\n");
       CommandTable.withSubcommands().stream()
           .filter(spec -> spec.group().equals(group) && (!spec.isContainer() || spec.arity() == -1))
