@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -142,8 +143,8 @@ class ArgumentCostTest {
   }
 
   private static String expanded(String form, int count) {
-    return REPEATED.matcher(form).replaceAll(part -> IntStream.rangeClosed(1, count)
-        .mapToObj(i -> part.group(1).replace("#", Integer.toString(i))).collect(Collectors.joining(" ")))
+    return REPEATED.matcher(form).replaceAll(part -> Matcher.quoteReplacement(IntStream.rangeClosed(1, count)
+        .mapToObj(i -> part.group(1).replace("#", Integer.toString(i))).collect(Collectors.joining(" "))))
         .replace("@", runs + ":").replace("COUNTED", Integer.toString(count));
   }
 }

@@ -8,8 +8,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ServerCommandsTest extends SharedNode {
   private static String port;
 
@@ -125,7 +129,9 @@ class ServerCommandsTest extends SharedNode {
     assertThat(client.ask("INFO")).doesNotContain("# Hotkeys");
   }
 
+  /** It runs last, because INFO would name its keys as the hottest ones. */
   @Test
+  @Order(Integer.MAX_VALUE)
   void hotKeysRanksByRequestsAndHasNoFigureThatIsNotCounted() {
     assertThat(client.ask("HOTKEYS START METRICS 2 CPU NET COUNT 1 SLOTS 3 12182 7 8")).isEqualTo("+OK");
     client.askAll(Collections.nCopies(1_000, "MGET foo bar bar").toArray(String[]::new));
