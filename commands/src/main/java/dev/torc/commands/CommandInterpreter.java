@@ -1,5 +1,6 @@
 package dev.torc.commands;
 
+import dev.torc.commands.json.Documents;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandInput;
@@ -18,11 +19,13 @@ import dev.torc.commands.type.Sets;
 import dev.torc.commands.type.SortedSets;
 import dev.torc.commands.type.Sorts;
 import dev.torc.commands.type.Strings;
+import dev.torc.protocol.collection.ScoredCombination;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.GeoCommand;
 import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.JsonCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SetCommand;
@@ -85,6 +88,9 @@ public record CommandInterpreter(CommandLimits limits) {
   }
 
   private static RespValue reply(Command command, CommandRun run) {
+    if (!run.input().hasFormatSeven() && isOfFormatSeven(command)) {
+      run.input().needFormatSeven();
+    }
     return switch (command) {
       case DataCommand data -> new Strings(run).execute(data);
       case StrongCommand strong -> new Strings(run).execute(strong);
@@ -93,6 +99,7 @@ public record CommandInterpreter(CommandLimits limits) {
       case SortedSetCommand sorted -> new SortedSets(run).execute(sorted);
       case ListCommand list -> new Lists(run).execute(list);
       case StreamCommand stream -> new Streams(run).execute(stream);
+      case JsonCommand json -> new Documents(run).execute(json);
       case GeoCommand geo -> new GeoSets(run).execute(geo);
       case CollectionCommand.Sort sort -> new Sorts(run).sort(sort);
       case CollectionCommand.ByType query -> new AnyKeys(run).byType(query);
@@ -100,6 +107,19 @@ public record CommandInterpreter(CommandLimits limits) {
       case Command.Refused refused -> refused.reply();
       case Command.Answered answered -> answered.reply();
       default -> throw new IllegalArgumentException(command + " needs more than keys");
+    };
+  }
+
+  private static boolean isOfFormatSeven(Command command) {
+    return switch (command) {
+      case JsonCommand _,StrongCommand.AddWithin _ -> true;
+      case StreamCommand.Release _,StreamCommand.Configure _,StreamCommand.Remember _ -> true;
+      case StreamCommand.Add add -> add.producer().isPresent();
+      case StreamCommand.Read read -> read.reader().filter(it -> it.claimIdleMillis().isPresent()).isPresent();
+      case DataCommand.BitOp it -> it.operation().compareTo(DataCommand.BitOp.Operation.NOT) > 0;
+      case SortedSetCommand.Combine it -> it.combination().aggregate() == ScoredCombination.Aggregate.COUNT;
+      case SortedSetCommand.CombineStore it -> it.combination().aggregate() == ScoredCombination.Aggregate.COUNT;
+      default -> false;
     };
   }
 }

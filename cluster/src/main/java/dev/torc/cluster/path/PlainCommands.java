@@ -64,7 +64,7 @@ final class PlainCommands {
         return;
       }
       onLookups(latest.isPresent() ? 1 : 0, 1);
-      reply.accept(latest.isEmpty() || !latest.get().content().isCollection()
+      reply.accept(latest.isEmpty() || latest.get().content().isString()
           ? ValueReplies.bulk(latest)
           : RespValue.error(Errors.WRONG_TYPE));
     });
@@ -98,7 +98,7 @@ final class PlainCommands {
         });
   }
 
-  /** A collection reads as nil. */
+  /** A collection or a document reads as nil. */
   private RespValue values(Outcome[] outcomes) {
     var values = new ArrayList<RespValue>(outcomes.length);
     for (var outcome : outcomes) {
@@ -107,7 +107,7 @@ final class PlainCommands {
       }
       var latest = ValueReplies.latest((Outcome.Found) outcome, requests.loop());
       onLookups(latest.isPresent() ? 1 : 0, 1);
-      values.add(ValueReplies.bulk(latest.filter(it -> !it.content().isCollection())));
+      values.add(ValueReplies.bulk(latest.filter(it -> it.content().isString())));
     }
     return RespValue.array(values);
   }

@@ -33,7 +33,7 @@ public interface ProgramHost {
     return Segmentation.NEVER;
   }
 
-  /** Whether all members keep room for the merge of a large batch, and read the links and lookups of a result. */
+  /** Whether all members have format 7. Otherwise a large removal runs in parts, and newer commands are refused. */
   default boolean hasFormatSeven() {
     return true;
   }

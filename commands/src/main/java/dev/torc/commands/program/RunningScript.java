@@ -1,6 +1,7 @@
 package dev.torc.commands.program;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.PubSubCommand;
@@ -23,21 +24,21 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
       ScriptHost {
   @Override
   public RespValue call(List<Bytes> words, RespVersion version) {
-    return call(words, true);
+    return call(words, version, true);
   }
 
   @Override
   public RespValue callForEffect(List<Bytes> words, RespVersion version) {
-    return call(words, false);
+    return call(words, version, false);
   }
 
-  private RespValue call(List<Bytes> words, boolean usesReply) {
+  private RespValue call(List<Bytes> words, RespVersion version, boolean usesReply) {
     var spec = CommandTable.find(words);
     var refusal = refusal(spec, words);
     if (refusal != null) {
       return RespValue.error(refusal);
     }
-    run.onCall(spec, words);
+    run.onCall(spec, words, version);
     var command = setting.parser().parse(words);
     if (command instanceof PubSubCommand.Publish publish) {
       if (isReadOnly) {
@@ -95,6 +96,16 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
   @Override
   public void log(int level, Bytes message) {
     setting.host().log(level, message);
+  }
+
+  @Override
+  public RedisVersion version() {
+    return RedisVersion.of(setting.host().hasFormatSeven());
+  }
+
+  @Override
+  public long nanos() {
+    return setting.host().nanos();
   }
 
   @Override

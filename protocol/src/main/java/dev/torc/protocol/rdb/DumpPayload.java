@@ -2,6 +2,7 @@ package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.json.JsonException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -22,6 +23,9 @@ public final class DumpPayload {
   private static final int VERSION = 10;
   /** The version of Redis 7.4, which is the first one whose fields expire. */
   private static final int VERSION_WITH_EXPIRIES = 12;
+  /** The version of Redis 8.8, which is the first one whose streams have released entries. */
+  private static final int VERSION_WITH_RELEASES = 14;
+
   /** The version of Valkey 9. */
   private static final int LAST_KNOWN_VERSION = 80;
   private static final int FOOTER_BYTES = 10;
@@ -30,8 +34,8 @@ public final class DumpPayload {
   private static final long LIBRARIES_TIMES = 3;
 
   /** The content of a payload. */
-  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, Content.Damaged,
-      Content.Malformed, Content.OtherType, Content.TooLong {
+  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, DumpedDocument,
+      Content.Damaged, Content.Malformed, Content.OtherType, Content.TooLong {
     record Value(Bytes bytes) implements Content {}
 
     /**
@@ -51,7 +55,7 @@ public final class DumpPayload {
     /** The checksum is correct, but the value cannot be decoded. */
     record Malformed() implements Content {}
 
-    /** A value of a module, or a form of a later version. */
+    /** A value of a module other than JSON, or a form of a later version. */
     record OtherType() implements Content {}
 
     /** The value is larger than the caller allows. */
@@ -73,7 +77,16 @@ public final class DumpPayload {
   public static Bytes of(DumpedStream stream) {
     var out = new RdbWriter(32 * stream.entries().size());
     stream.write(out);
-    return withFooter(out, VERSION);
+    return withFooter(out, stream.fitsRedis7() ? VERSION : VERSION_WITH_RELEASES);
+  }
+
+  public static Bytes of(DumpedDocument document) {
+    return withFooter(document.write(new RdbWriter(document.text().size() + 32).u8(RdbFile.MODULE_VALUE)), VERSION);
+  }
+
+  /** Whether the payload begins as that of a document, or of another type of a module. */
+  public static boolean isOfModule(Bytes payload) {
+    return payload.size() > 0 && payload.at(0) == RdbFile.MODULE_VALUE;
   }
 
   /** Whether the payload begins as that of a stream. */
@@ -154,6 +167,9 @@ public final class DumpPayload {
       if (DumpedStream.isForm(form)) {
         return DumpedStream.read(form, reader);
       }
+      if (form == RdbFile.MODULE_VALUE) {
+        return readDocument(reader, maxBytes);
+      }
       if (form != STRING) {
         return DumpedCollection.read(form, reader).<Content>map(it -> it).orElseGet(Content.OtherType::new);
       }
@@ -162,6 +178,20 @@ public final class DumpPayload {
       return new Content.Value(value);
     } catch (RdbReader.Refused refused) {
       return refused.isTooLong() ? new Content.TooLong() : new Content.Malformed();
+    }
+  }
+
+  private static Content readDocument(RdbReader reader, int maxBytes) {
+    long moduleId = reader.unsigned();
+    if (!DumpedDocument.isReadable(moduleId)) {
+      return new Content.OtherType();
+    }
+    try {
+      var document = DumpedDocument.read(moduleId, reader, maxBytes).orElseThrow();
+      reader.checkEnd();
+      return document;
+    } catch (JsonException unfit) {
+      return unfit.isTooLong() ? new Content.TooLong() : new Content.Malformed();
     }
   }
 }

@@ -112,7 +112,7 @@ public final class CommandRunner implements CommandHandler {
     this.backups = new BackupCommands(vertx, node.backups(), () -> Warnings.unproven(node));
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);
-    this.connections = new ConnectionCommands(() -> node.view().users(),
+    this.connections = new ConnectionCommands(() -> node.view().users(), () -> node.view().redisVersion(),
         config.cluster().announceReplicas());
     this.messages = new PubSubCommands(node, context);
     this.otherClients = new OtherClients(node, context);

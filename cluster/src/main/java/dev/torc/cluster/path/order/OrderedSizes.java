@@ -5,6 +5,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.JsonCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
@@ -21,13 +22,14 @@ public final class OrderedSizes {
 
   static boolean returnsStrings(Command command) {
     return command instanceof DataCommand.Get || command instanceof DataCommand.MGet
-        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump;
+        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump
+        || command instanceof JsonCommand.Get || command instanceof JsonCommand.MGet;
   }
 
   /** Whether the reply may have what a key of any type holds. That of an increment is short. */
   public static boolean mayReturnValues(Command command, List<Bytes> words) {
     return switch (command) {
-      case StrongCommand.Add _,HashCommand.IncrBy _,SortedSetCommand.IncrBy _ -> false;
+      case StrongCommand.Add _,StrongCommand.AddWithin _,HashCommand.IncrBy _,SortedSetCommand.IncrBy _ -> false;
       // Their keys lack the flag for reads, as in Redis.
       case StreamCommand.Claim _,StreamCommand.AutoClaim _ -> true;
       default -> CommandTable.find(words).keyUses(words).stream().anyMatch(KeyUse::isRead);

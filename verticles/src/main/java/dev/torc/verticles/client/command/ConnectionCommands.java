@@ -16,6 +16,7 @@ import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientSession;
 import dev.torc.verticles.client.connection.KeyspaceScope;
+import dev.torc.verticles.client.reply.ModuleReplies;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -29,11 +30,14 @@ public final class ConnectionCommands {
       .error("the name of a client or of its library may have " + MOST_NAME_BYTES + " bytes");
 
   private final Supplier<UserTable> users;
+  private final Supplier<RedisVersion> version;
   private final boolean announcesReplicas;
 
-  public ConnectionCommands(Supplier<UserTable> users, boolean announcesReplicas) {
+  public ConnectionCommands(Supplier<UserTable> users, Supplier<RedisVersion> version,
+      boolean announcesReplicas) {
     this.announcesReplicas = announcesReplicas;
     this.users = users;
+    this.version = version;
   }
 
   public RespValue reply(ConnectionCommand command, ClientConnection connection) {
@@ -111,10 +115,11 @@ public final class ConnectionCommands {
     }
     hello.version().ifPresent(session::version);
     hello.name().ifPresent(session::name);
-    return new RespMap().put("server", "redis").put("version", RedisVersion.TEXT)
+    var named = version.get();
+    return new RespMap().put("server", "redis").put("version", named.text())
         .put("proto", session.version().number()).put("id", session.id)
         .put("mode", connection.isSentinel() ? "sentinel" : connection.isStandalone() ? "standalone" : "cluster")
-        .put("role", "master").put("modules", RespValue.EMPTY_ARRAY).build();
+        .put("role", "master").put("modules", ModuleReplies.list(named)).build();
   }
 
   /** @param by the command, for ACL LOG */

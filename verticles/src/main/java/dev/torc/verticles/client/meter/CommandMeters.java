@@ -93,6 +93,7 @@ public final class CommandMeters {
   private final LongAdder keyspaceHits = new LongAdder();
   private final LongAdder keyspaceMisses = new LongAdder();
   private final HotKeys hotKeys = new HotKeys();
+  private final HotKeySession hotKeySession = new HotKeySession(hotKeys);
   private final SlowLog slowLog = new SlowLog();
   private final Traffic traffic = new Traffic();
   private final ProcessFigures process = new ProcessFigures();
@@ -233,6 +234,10 @@ public final class CommandMeters {
     atReset = now;
     byName.values().forEach(calls -> calls.durations.reset());
     errorsByCode.clear();
+  }
+
+  public HotKeySession hotKeySession() {
+    return hotKeySession;
   }
 
   public HotKeys hotKeys() {
