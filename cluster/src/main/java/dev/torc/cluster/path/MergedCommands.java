@@ -5,6 +5,7 @@ import dev.torc.cluster.commit.execution.Need;
 import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
@@ -22,6 +23,7 @@ import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
+import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
@@ -151,6 +153,7 @@ final class MergedCommands {
     private final Consumer<RespValue> reply;
     private final Optional<Action> otherwise;
     private final long nowMillis = requests.loop().wallMillis();
+    private final boolean hasFormatSeven = requests.format() > Format.SIXTH;
     /** Each run draws the same numbers, so it needs the same elements. */
     private final long seed = requests.loop().random().nextLong();
     private final MergedRun run = new MergedRun(nowMillis, seed, blocks);
@@ -184,7 +187,8 @@ final class MergedCommands {
     /** Any thread may run it. Returns the next step, for the event loop. */
     private Action interpret() {
       boolean isAside = run.isLong();
-      var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false, by.version());
+      var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false, by.version(),
+          hasFormatSeven, Segmentation.NEVER, elements -> {});
       var result = run.run(keyspace -> interpreter.execute(command, keyspace, input));
       if (run.isLong() != isAside) {
         return this::run;

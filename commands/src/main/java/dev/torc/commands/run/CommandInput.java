@@ -15,13 +15,9 @@ import java.util.random.RandomGenerator;
  */
 public record CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript,
     RespVersion version, boolean hasFormatSeven, Segmentation segmentation, IntConsumer onStore) {
-  /** For a command that gives no string segments. */
-  public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript, RespVersion version) {
-    this(database, nowMillis, random, isInScript, version, true, Segmentation.NEVER, elements -> {});
-  }
-
+  /** For a keyspace outside of a cluster. The command gives no string segments. */
   public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript) {
-    this(database, nowMillis, random, isInScript, RespVersion.RESP2);
+    this(database, nowMillis, random, isInScript, RespVersion.RESP2, true, Segmentation.NEVER, elements -> {});
   }
 
   /** Refuses what a member of format 6 could not execute or read. */

@@ -70,6 +70,11 @@ public final class SimRequests implements Requests, ReadSizes {
   }
 
   @Override
+  public int format() {
+    return node.coordinator().format();
+  }
+
+  @Override
   public void announce(Effect.Event event) {
     node.cluster().count(event);
   }

@@ -19,7 +19,7 @@ public enum Merging {
   WITHOUT_CONDITION,
   ONLY_READING,
   WITHOUT_BLOCK,
-  /** And not for a stream. */
+  /** And not for a stream or a document. */
   WITH_REPLACE;
 
   /** With a wrong argument, any command only reads the type of its key to choose its error. */
@@ -31,8 +31,8 @@ public enum Merging {
           || (command instanceof SortedSetCommand.Add add && add.rule().equals(ScoreRule.ANY));
       case ONLY_READING -> command.onlyReads();
       case WITHOUT_BLOCK -> !BlockingCommand.waits(command);
-      case WITH_REPLACE ->
-        command instanceof StrongCommand.Restore it && it.replace() && !DumpPayload.isStream(it.payload());
+      case WITH_REPLACE -> command instanceof StrongCommand.Restore it && it.replace()
+          && !DumpPayload.isStream(it.payload()) && !DumpPayload.isOfModule(it.payload());
     };
   }
 }
