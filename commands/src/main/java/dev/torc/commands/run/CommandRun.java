@@ -151,7 +151,8 @@ public final class CommandRun {
 
   /** @param root what {@link #find} or {@link #read} has returned */
   public static Optional<Root> document(Optional<Root> root) {
-    return ofType(root, ValueType.JSON);
+    CommandError.unless(root.isEmpty() || root.get().type() == ValueType.JSON, Errors.NO_DOCUMENT);
+    return root;
   }
 
   /** A string in segments as a whole one. Any other key stays as {@link #find} has returned it. */

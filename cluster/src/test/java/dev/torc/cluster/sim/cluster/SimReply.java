@@ -1,6 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
@@ -42,7 +43,7 @@ public record SimReply(String text) {
     return !isUncertain() && !isRefused();
   }
 
-  public boolean isWrongType() { return text.startsWith("-WRONGTYPE"); }
+  public boolean isWrongType() { return text.startsWith("-WRONGTYPE") || text.startsWith("-" + Errors.NO_DOCUMENT); }
 
   /** All strings in it, in their order. */
   public List<String> strings() {

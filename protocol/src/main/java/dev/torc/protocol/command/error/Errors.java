@@ -67,6 +67,8 @@ public final class Errors {
   public static final String LCS_MEMORY = "ERR Insufficient memory, transient memory for LCS exceeds "
       + "proto-max-bulk-len";
   public static final String WRONG_TYPE = "WRONGTYPE Operation against a key holding the wrong kind of value";
+  /** The JSON commands have it in place of {@link #WRONG_TYPE}. */
+  public static final String NO_DOCUMENT = "Existing key has wrong Redis type";
   public static final String BUSY_KEY = "BUSYKEY Target key name already exists.";
   public static final String RESTORE_TTL = "ERR Invalid TTL value, must be >= 0";
   public static final String RESTORE_IDLE_TIME = "ERR Invalid IDLETIME value, must be >= 0";
