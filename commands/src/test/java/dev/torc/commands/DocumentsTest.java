@@ -2,14 +2,18 @@ package dev.torc.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.table.CommandParser;
+import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,6 +99,34 @@ class DocumentsTest {
     assertThat(model.ask("JSON.GET d $" + "[?@".repeat(120) + "]".repeat(120))).isEqualTo("[]");
   }
 
+  /** The innermost edit fails, so the command has allocated only what it holds at that depth. */
+  @Test
+  void nestedChangesShareOneBuffer() {
+    int bytes = 1_000_000;
+    model.execute("JSON.SET d $ " + "[".repeat(38) + '"' + "x".repeat(bytes) + '"' + "]".repeat(38));
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    assertThat(model.ask("JSON.ARRINSERT d $..* 5 1")).isEqualTo("-ERR index out of bounds");
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8L * bytes);
+  }
+
+  @Test
+  void aRepetitionMultipliesOnlyItsOperand() {
+    model.execute("JSON.SET d $ [\"example.org\",\"example\"]");
+    assertThat(matching("^([a-z0-9]|-){1,63}([.]([a-z]){2,63}){1,5}$")).isEqualTo("[\"example.org\"]");
+    for (var hiding : List.of("[(]", "[](]", "[^](]", "[\\](]", "[[:alpha:](]", "[!-[:alpha:]", "\\(", "\\Q(\\E",
+        "[!-\\x41-[:alpha:](]", "[\\d-[:alpha:](]")) {
+      assertThat(matching("(a{999}" + hiding + "){999}]")).as(hiding).contains("expand it to more");
+    }
+    for (var between : List.of("(?i)", "\\Q\\E", "?(?s)")) {
+      assertThat(matching("(a{999})" + between + "{999}")).as(between).contains("expand it to more");
+    }
+  }
+
+  private String matching(String pattern) {
+    return model.ask("JSON.GET d $[?(@=~\"" + pattern.replace("\\", "\\\\") + "\")]");
+  }
+
   @Test
   void aLongStringKeepsEachCharacter() {
     for (var start : List.of("", "x")) {
@@ -109,6 +141,16 @@ class DocumentsTest {
     model.execute("JSON.SET d $ {\"a\":[1.5]}");
     assertThat(model.execute(restoring(model.execute("DUMP d")))).isEqualTo(RespValue.OK);
     assertThat(model.ask("JSON.GET e $.a")).isEqualTo("[[1.5]]");
+  }
+
+  @Test
+  void aRestoreThatReplacesMergesForAStringButNotForADocument() {
+    model.execute("SET s 1");
+    model.execute("JSON.SET d $ 1");
+    assertThat(Stream.of("DUMP s", "DUMP d").map(dump -> {
+      var words = Stream.concat(restoring(model.execute(dump)).stream(), Stream.of(Bytes.of("REPLACE"))).toList();
+      return CommandTable.find(words).merges(new CommandParser().parse(words));
+    })).containsExactly(true, false);
   }
 
   private static List<Bytes> restoring(RespValue dump) {

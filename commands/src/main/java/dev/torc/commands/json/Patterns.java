@@ -44,7 +44,7 @@ final class Patterns {
   private Optional<Pattern> compile(Bytes source) {
     CommandError.unlessWithinLimit(source.size() <= MAX_PATTERN_BYTES,
         "ERR a regular expression has " + source.size() + " bytes; allowed: " + MAX_PATTERN_BYTES);
-    long expanded = expandedBytes(source);
+    long expanded = PatternExpansion.size(source.text(), MAX_EXPANDED_BYTES);
     CommandError.unlessWithinLimit(expanded <= MAX_EXPANDED_BYTES,
         "ERR the repetitions of a regular expression expand it to more than " + MAX_EXPANDED_BYTES + " bytes");
     navigator.spend(COMPILING_STEPS * expanded);
@@ -56,29 +56,5 @@ final class Patterns {
     } catch (PatternSyntaxException invalid) {
       return Optional.empty();
     }
-  }
-
-  /**
-   * At least the size of the pattern if each {@code x{n,m}} were written out. A repetition that follows a group or
-   * another repetition may repeat all that stands before it.
-   */
-  private static long expandedBytes(Bytes source) {
-    long bytes = 0;
-    for (int at = 0; at < source.size() && bytes <= MAX_EXPANDED_BYTES; at++) {
-      long times = at > 0 && source.at(at) == '{' ? greatestCount(source, at + 1) : 1;
-      boolean isOfGroup = at > 0 && ")}*+?E".indexOf(source.at(at - 1)) >= 0;
-      bytes = isOfGroup ? bytes * times + 1 : bytes + times;
-    }
-    return bytes;
-  }
-
-  private static long greatestCount(Bytes source, int from) {
-    long greatest = 1;
-    long count = 0;
-    for (int at = from; at < source.size() && (source.at(at) == ',' || Character.isDigit(source.at(at))); at++) {
-      count = source.at(at) == ',' ? 0 : Math.min(MAX_EXPANDED_BYTES, 10 * count + source.at(at) - '0');
-      greatest = Math.max(greatest, count);
-    }
-    return greatest;
   }
 }

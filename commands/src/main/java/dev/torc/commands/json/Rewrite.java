@@ -1,6 +1,7 @@
 package dev.torc.commands.json;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.json.JsonBuffer;
 import dev.torc.protocol.json.JsonValue;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -32,6 +33,9 @@ final class Rewrite {
 
   /** The places of the matches that are left, in the order of the text. */
   private final Deque<Integer> left;
+
+  /** The unfinished texts of all open values, as a stack. So they share the limit of one document. */
+  private JsonBuffer out;
 
   private Rewrite(Navigator navigator, List<JsonValue> matches, Predicate<JsonValue> isEdited, Edit edit) {
     this.navigator = navigator;
@@ -76,7 +80,13 @@ final class Rewrite {
   }
 
   private Bytes withInnerChanges(JsonValue value) {
-    var out = navigator.buffer(value.size());
+    boolean isOutermost = out == null;
+    if (isOutermost) {
+      out = navigator.buffer(value.size());
+    } else {
+      navigator.spend(value.size());
+    }
+    int start = out.size();
     int copied = value.start();
     while (hasNextBefore(value.end())) {
       var inner = matches.get(left.element());
@@ -89,6 +99,7 @@ final class Rewrite {
         out.dropComma();
       }
     }
-    return out.add(value.text(), copied, value.end()).toBytes();
+    out.add(value.text(), copied, value.end());
+    return isOutermost ? out.toBytes() : out.removeFrom(start);
   }
 }

@@ -48,6 +48,13 @@ public final class JsonBuffer extends ByteArrayOutputStream {
     count -= count > 0 && buf[count - 1] == ',' ? 1 : 0;
   }
 
+  /** Returns the text that it has removed. */
+  public Bytes removeFrom(int offset) {
+    var removed = Bytes.of(Arrays.copyOfRange(buf, offset, count));
+    count = offset;
+    return removed;
+  }
+
   /** @throws JsonException unless so many more bytes fit */
   void reserve(int more) {
     if (more > maxBytes - count) {
