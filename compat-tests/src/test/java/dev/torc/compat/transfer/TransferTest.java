@@ -12,6 +12,7 @@ import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -148,6 +149,29 @@ class TransferTest {
     assertSucceeds(run("import", file));
     assertThat(call(cluster.port(1), "JSON.MGET", "small", "large", "later", "."))
         .isEqualTo(List.of("{\"n\":3}", large, "true"));
+  }
+
+  /** Each file has a snapshot without keys, whose checksum is off. */
+  @Test
+  void aDocumentThatAnOlderSourceHasEmptiedIsNotLostInSilence() throws IOException {
+    var commands = RespSocket.command("JSON.MSET", "emptied", "$", "{\"a\":1}", "kept", "$", "[1,2]", "gone", "$", "1")
+        + RespSocket.command("JSON.DEL", "emptied", "$.a") + RespSocket.command("JSON.DEL", "kept", "$[0]")
+        + RespSocket.command("JSON.DEL", "gone", "$");
+    for (var version : List.of("7.2.4", "8.0.2")) {
+      var file = directory.resolve(version + ".aof");
+      Files.writeString(file, "REDIS0011\372\011redis-ver\005" + version + "\377" + "\0".repeat(8) + commands,
+          StandardCharsets.ISO_8859_1);
+      call(cluster.port(0), "FLUSHALL");
+      var imported = run("import", file);
+      if (version.startsWith("7")) {
+        assertThat(imported.exit()).as(imported.text()).isEqualTo(2);
+        assertThat(imported.err()).contains("skipped \"emptied\"").doesNotContain("\"kept\"", "\"gone\"");
+      } else {
+        assertSucceeds(imported);
+      }
+      assertThat(call(cluster.port(1), "JSON.MGET", "emptied", "kept", "gone", "."))
+          .isEqualTo(Arrays.asList(null, "[2]", null));
+    }
   }
 
   @Test

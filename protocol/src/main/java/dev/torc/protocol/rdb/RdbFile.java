@@ -37,6 +37,7 @@ public final class RdbFile {
   private final KeySink sink;
   private boolean isOfValkey;
   private boolean isAppendOnlyBase;
+  private String redisVersion = "";
   private int database;
   private long expiresAtMillis;
   private int streamDatabase;
@@ -127,6 +128,11 @@ public final class RdbFile {
     return isAppendOnlyBase;
   }
 
+  /** Of the server that has written the snapshot; empty if it is unknown. */
+  public String redisVersion() {
+    return redisVersion;
+  }
+
   /** The database of the commands that follow a snapshot which a replica has sent. */
   public int streamDatabase() {
     return streamDatabase;
@@ -176,6 +182,8 @@ public final class RdbFile {
     isAppendOnlyBase |= name.equals("aof-base") && value.isWord("1");
     if (name.equals("repl-stream-db")) {
       streamDatabase = (int) Math.max(0, Decimal.parse(value).orElse(0));
+    } else if (name.equals("redis-ver")) {
+      redisVersion = value.text();
     }
   }
 

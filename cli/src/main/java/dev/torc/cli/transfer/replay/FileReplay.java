@@ -46,6 +46,11 @@ public record FileReplay(FileSource file) implements Replay.Source {
     return file.lasts(database, offset);
   }
 
+  @Override
+  public String redisVersion() {
+    return file.redisVersion();
+  }
+
   /** Nearly all commands name their key first. */
   @Override
   public List<Bytes> keysOfUnknown(List<Bytes> words) {

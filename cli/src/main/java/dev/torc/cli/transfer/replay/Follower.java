@@ -48,6 +48,7 @@ public final class Follower implements Replay.Source {
   /** In the order of their offsets. */
   private final ArrayDeque<Copy> copies = new ArrayDeque<>();
   private volatile boolean hasStale;
+  private String redisVersion = "";
 
   /** A key of the source at a place of its history. It did not exist if the payload is nil. */
   private record Copy(DumpedPart.Head key, DumpedPart.Head found, RespValue payload, ReplicationInfo at) {}
@@ -123,6 +124,15 @@ public final class Follower implements Replay.Source {
   @Override
   public boolean lasts(int database, long offset) {
     return true;
+  }
+
+  @Override
+  public String redisVersion() {
+    if (redisVersion.isEmpty() && lag.trouble().isEmpty()
+        && source.call(0, List.of(words("INFO", "server"))).getFirst() instanceof RespValue.Bulk info) {
+      redisVersion = Answers.infoField(info, "redis_version");
+    }
+    return redisVersion;
   }
 
   /** The source knows the keys of all its commands, also those of modules. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -49,6 +50,8 @@ public final class Replay {
   private static final long MOST_BYTES = 32 << 20;
   private static final Set<String> IMPOSSIBLE = Set.of("FLUSHALL", "FLUSHDB", "SWAPDB", "RESTORE-ASKING", "TRIMSLOTS",
       "CLUSTER");
+  private static final Set<String> ROOT_PATHS = Set.of("$", ".");
+  private static final Pattern FROM_REDIS_8 = Pattern.compile("([89]|[1-9]\\d)\\..*");
   /**
    * The arguments are the old and the new checkpoint, and each command behind its number of words. The script continues
    * after an error, so that one run finds all keys that its executor must fetch.
@@ -77,6 +80,9 @@ public final class Replay {
 
     /** The keys of a command that Torc lacks; none if they are unknown. */
     List<Bytes> keysOfUnknown(List<Bytes> words);
+
+    /** Such as 8.0.2; empty if it is unknown. */
+    String redisVersion();
 
     /** Whether the command may have left a field alone that had expired at the source, and was not deleted yet. */
     default boolean mayHavePassedExpired(LoggedCommand command) {
@@ -282,10 +288,22 @@ public final class Replay {
         : command.reading(former::nameToRead);
     if (hasInputs && !command.isCut() && command.end().database() < Key.DATABASES && isValid(words)
         && !source.mayHavePassedExpired(command)) {
-      return Optional.of(new Planned(command, LoggedCommand.pieces(held.hold(command.name(), words)), written));
+      return Optional.of(new Planned(command, pieces(command.name(), words), written));
     }
     written.forEach(this::markStale);
     return Optional.empty();
+  }
+
+  /**
+   * A source before Redis 8 may keep a document that JSON.DEL has emptied, and its expiry. JSON.STRLEN fails if the
+   * cluster has deleted the key instead, so that key becomes stale.
+   */
+  private List<List<Bytes>> pieces(String name, List<Bytes> words) {
+    boolean mayEmptyDocument = (name.equals("JSON.DEL") || name.equals("JSON.FORGET")) && words.size() > 2
+        && !ROOT_PATHS.contains(words.get(2).text());
+    return mayEmptyDocument && !FROM_REDIS_8.matcher(source.redisVersion()).matches()
+        ? List.of(words, words("JSON.STRLEN", words.get(1), "$"))
+        : LoggedCommand.pieces(held.hold(name, words));
   }
 
   /** A copy from a server costs less than a search among the former keys. */

@@ -28,6 +28,7 @@ public final class FileSource implements KeySource {
   private long checksum;
   private int streamDatabase;
   private boolean isBase;
+  private String redisVersion = "";
   private long commandsStart;
   private long commandsEnd;
 
@@ -52,6 +53,11 @@ public final class FileSource implements KeySource {
   /** As {@link RdbFile#streamDatabase}. */
   public int streamDatabase() {
     return streamDatabase;
+  }
+
+  /** As {@link RdbFile#redisVersion}. */
+  public String redisVersion() {
+    return redisVersion;
   }
 
   public long commandsStart() {
@@ -178,6 +184,7 @@ public final class FileSource implements KeySource {
       commandsStart = reader.read();
       streamDatabase = reader.streamDatabase();
       isBase = reader.isAppendOnlyBase();
+      redisVersion = reader.redisVersion();
     } catch (RdbFile.Unreadable refused) {
       throw new TransferException(files + " " + refused.getMessage(), refused);
     } catch (IOException failed) {
