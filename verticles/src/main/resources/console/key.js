@@ -7,7 +7,8 @@ const TYPING_MILLIS = 200;
 const REFRESH_MILLIS = 2_000;
 /** Elements can change without a new write of their key. */
 const CONTENT_MILLIS = 10_000;
-const UNITS = { string: 'byte', hash: 'field', set: 'member', zset: 'member', list: 'element', stream: 'entry' };
+const UNITS = { string: 'byte', hash: 'field', set: 'member', zset: 'member', list: 'element', stream: 'entry',
+  'ReJSON-RL': 'byte' };
 const HELP = 'See its slot, its replicas and what each of them holds. Type other bytes in quotes: "a\\x00b".';
 
 const input = byId('key');
@@ -48,10 +49,11 @@ function describeContent({ type, size, rows, error }) {
     return [html('p', { class: 'help' }, `No content: ${error}.`)];
   }
   const amount = `${count(size)} ${size === 1 ? UNITS[type] : `${UNITS[type].replace(/y$/, 'ie')}s`}`;
-  const isWhole = type === 'string' ? !rows?.[0].cells[0].isCut : rows?.length >= size;
+  const isWhole = UNITS[type] === 'byte' ? !rows?.[0].cells[0].isCut : rows?.length >= size;
   const text = ({ text, isCut }) => html('td', { class: 'held' }, html('code', {}, text), isCut ? '…' : '');
   const row = ({ cells, isCut }) => html('tr', {}, ...cells.map(text), ...isCut ? [html('td', {}, '…')] : []);
-  return [html('p', {}, `The ${type} has ${amount} at one replica.${isWhole || error ? '' : ' It begins with:'}`),
+  const name = type === 'ReJSON-RL' ? 'document' : type;
+  return [html('p', {}, `The ${name} has ${amount} at one replica.${isWhole || error ? '' : ' It begins with:'}`),
     error ? html('p', { class: 'help' }, error) : html('table', {}, html('tbody', {}, ...rows.map(row)))];
 }
 

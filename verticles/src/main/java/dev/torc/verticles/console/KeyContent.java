@@ -28,8 +28,8 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * The size and the beginning of a collection or a large string. It sends the commands that a client would send, at the
- * level ONE. So it needs no majority, and shows what one replica holds. One key is read at a time.
+ * The size and the beginning of a collection, a document or a large string. It sends the commands that a client would
+ * send, at the level ONE. So it needs no majority, and shows what one replica holds. One key is read at a time.
  */
 final class KeyContent {
   private static final int MAX_ELEMENTS = 10;
@@ -78,6 +78,8 @@ final class KeyContent {
           MAX_CELL_BYTES);
       case "stream" -> new Reads(words("XLEN", key), words("XRANGE", key, "-", "+", "COUNT", MAX_ELEMENTS),
           reply -> items(reply).stream().map(entry -> texts(entry).toList()), MAX_CELL_BYTES);
+      case "ReJSON-RL" -> new Reads(List.of(Bytes.of("JSON.DEBUG"), Bytes.of("MEMORY"), key), words("JSON.GET", key),
+          reply -> rows(reply, 1), MAX_STRING_BYTES);
       default -> null;
     });
   }

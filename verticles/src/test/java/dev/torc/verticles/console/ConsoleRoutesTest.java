@@ -165,6 +165,13 @@ class ConsoleRoutesTest extends SharedNode {
   }
 
   @Test
+  void aDocumentShowsItsSizeAndTheBeginningOfItsText() throws IOException {
+    client.askAll("JSON.SET document $ [" + "1,".repeat(50_000) + "1]");
+    assertThat(latest(pathOf("document")).getMap()).containsEntry("type", "ReJSON-RL").containsEntry("value", null);
+    assertThat(content("document", "ReJSON-RL")).isEqualTo("100003 [[[" + "1,".repeat(511) + "1…]]");
+  }
+
+  @Test
   void theContentOfAStrongPrefixIsShownToo() throws IOException {
     assertThat(client.askAll("KV.POLICY SET strong: MODE STRONG", "HSET strong:1 f v")).containsExactly("+OK", ":1");
     assertThat(content("strong:1", "hash")).isEqualTo("1 [[f, v]]");
