@@ -5,7 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.environment.TestSize;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +29,18 @@ class ReplayTest {
     }
     assertThat(signs).contains("client", "<-", "FAULT", "HEAL")
         .allSatisfy(sign -> assertThat(Replay.LEGEND).contains(" " + sign));
+  }
+
+  @Test
+  void theScriptHasEachLibraryOfTheSimulatedModules() throws IOException {
+    var dependency = Pattern.compile("(?s)<dependency>.*?<artifactId>(.*?)<.*?</dependency>");
+    var libraries = new ArrayList<String>();
+    for (var module : List.of("protocol", "script", "commands", "cluster")) {
+      dependency.matcher(Files.readString(Path.of("..", module, "pom.xml"))).results()
+          .filter(it -> !it.group(1).startsWith("torc-") && !it.group().contains("<scope>test"))
+          .forEach(it -> libraries.add(it.group(1)));
+    }
+    assertThat(Files.readString(Path.of("../deploy/torc"))).contains("lib/{" + String.join(",", libraries) + "}-*.jar");
   }
 
   @ParameterizedTest
