@@ -40,20 +40,21 @@ class WrongArgumentsTest {
    * Redis 7.0 lacks these commands, or their replies differ between servers and over time. Users belong to the cluster,
    * so the commands on them would change what other tests may do. Torc has no replicas of Redis.
    */
-  private static final Set<String> NOT_COMPARED = Set.of("digest", "delex", "delifeq", "msetex", "ttl", "pttl",
-      "expiretime",
+  private static final Set<String> NOT_COMPARED = Set.of("digest", "delex", "delifeq", "msetex", "increx",
+      "hotkeys", "hotkeys|start", "hotkeys|stop", "hotkeys|get", "hotkeys|reset", "ttl", "pttl", "expiretime",
       "pexpiretime", "randomkey", "restore", "scan", "keys", "dbsize", "wait", "waitaof", "object|refcount",
       "object|idletime", "time", "lastsave", "info", "select", "swapdb", "hello", "quit", "reset", "client|id",
       "client|setinfo", "client|info", "client|no-touch", "client|reply", "client|tracking", "client|list",
-      "sync", "replconf", "shutdown", "monitor", "save", "bgsave", "bgrewriteaof", "role", "lolwut", "memory|stats",
-      "slowlog|get",
+      "module|list", "sync", "replconf", "shutdown", "monitor", "save", "bgsave", "bgrewriteaof", "role", "lolwut",
+      "memory|stats", "slowlog|get",
       "slowlog|len", "latency|histogram", "command|getkeysandflags", "client|kill", "client|pause", "memory|usage",
       "command", "command|count", "command|docs", "command|info", "command|list", "command|getkeys", "config|get",
       "config|set", "config|rewrite", "latency|doctor", "acl|setuser", "acl|deluser", "acl|getuser", "acl|list",
       "acl|users", "acl|dryrun", "acl|log", "acl|save", "acl|load", "acl|genpass",
       "subscribe", "psubscribe", "ssubscribe", "unsubscribe", "punsubscribe", "sunsubscribe");
   /** Left out for the same reasons. */
-  private static final Set<String> OPTIONS_NOT_COMPARED = Set.of("IFEQ", "IFNE", "IFDEQ", "IFDNE", "GT", "LT");
+  private static final Set<String> OPTIONS_NOT_COMPARED = Set.of("IFEQ", "IFNE", "IFDEQ", "IFDNE", "GT", "LT",
+      "DIFF", "ANDOR", "ONE");
   private static final Set<String> GROUPS = Set.of("string", "bitmap", "generic", "connection", "server", "pubsub",
       "scripting");
 
@@ -88,6 +89,8 @@ class WrongArgumentsTest {
     // Redis calls a short string raw if it was changed in place. Torc names the encoding by the value alone.
     return IntStream.range(0, commands.size()).mapToObj(i -> i + ": " + commands.get(i) + " => " + socket.readRaw())
         .map(reply -> reply.replace("$3\r\nraw\r\n", "$6\r\nembstr\r\n"))
+        // Redis 7.0 lacks the last category of ACL CAT.
+        .map(reply -> reply.replaceFirst("(?s)\\*22(\r\n\\$8\r\nkeyspace\r\n.*)\\$4\r\njson\r\n", "*21$1"))
         .toList();
   }
 

@@ -305,8 +305,12 @@ class InterpreterComparisonTest {
   }
 
   private CommandInterpreter.Executed execute(List<String> words) {
+    return execute(words, RespVersion.RESP2);
+  }
+
+  private CommandInterpreter.Executed execute(List<String> words, RespVersion version) {
     return INTERPRETER.execute(BlockingCommand.inTransaction(parse(words)), keyspace,
-        new CommandInput(0, System.currentTimeMillis(), random, false));
+        new CommandInput(0, System.currentTimeMillis(), random, false, version));
   }
 
   private static Command parse(List<String> words) {
@@ -314,7 +318,7 @@ class InterpreterComparisonTest {
   }
 
   private Result ours(List<String> words, RespVersion version) {
-    var executed = execute(words);
+    var executed = execute(words, version);
     return Result.of(words, executed.reply(), version, executed.events().stream()
         .map(it -> "__keyevent@" + it.key().database() + "__:" + it.name() + " " + it.key().name().text()));
   }
