@@ -117,7 +117,7 @@ class ClientMatrixTest {
   @Test
   void theServerDescribesItselfAndTheConnection() {
     assertThat(client.ping()).isEqualTo("PONG");
-    assertThat(client.info()).contains("redis_version:7.4.0", "redis_mode:cluster", "cluster_enabled:1", "loading:0");
+    assertThat(client.info()).contains("redis_version:8.8.0", "redis_mode:cluster", "cluster_enabled:1", "loading:0");
     assertThat(client.configGet("proto-max-bulk-len")).containsEntry("proto-max-bulk-len",
         Integer.toString(MOST_BYTES));
     assertThat(client.named("matrix")).isEqualTo("matrix");

@@ -1,6 +1,7 @@
 package dev.torc.commands.program;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.PubSubCommand;
@@ -95,6 +96,11 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
   @Override
   public void log(int level, Bytes message) {
     setting.host().log(level, message);
+  }
+
+  @Override
+  public RedisVersion version() {
+    return RedisVersion.of(setting.host().hasFormatSeven());
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.PubSubCommand;
@@ -120,9 +121,9 @@ final class Executing implements ProgramHost {
   @Override
   public Optional<FunctionLibrary> library(String sha1, Optional<Bytes> text) {
     var input = new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, 32 << 20);
-    // A load only asks whether its time is over.
+    // A load only asks for the version, and whether its time is over.
     var loading = (ScriptHost) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {ScriptHost.class},
-        (proxy, method, arguments) -> false);
+        (proxy, method, arguments) -> method.getName().equals("version") ? RedisVersion.CURRENT : (Object) false);
     return text.map(it -> FunctionLibrary.load(it, CodeLimit.NONE, input, loading));
   }
 

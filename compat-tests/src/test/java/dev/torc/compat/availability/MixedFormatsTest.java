@@ -56,6 +56,9 @@ class MixedFormatsTest {
         assertThat(written).isNotEmpty()
             .allSatisfy((key, value) -> assertThat(nodes.ask(1, "GET", key)).isEqualTo(value));
         assertThat(nodes.log("n2")).doesNotContain("the cluster's format is " + Format.CURRENT);
+        assertThat(nodes.ask(1, "INFO")).contains("redis_version:7.4.0").doesNotContain("ReJSON");
+        assertThat(nodes.ask(1, "EVAL", "return redis.REDIS_VERSION", "0")).isEqualTo("7.4.0");
+        assertThat(nodes.ask(1, "JSON.SET", "document", "$", "1")).containsAnyOf("needs format 7", "unknown command");
       }
     }
   }

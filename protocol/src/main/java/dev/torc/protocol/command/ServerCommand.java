@@ -130,6 +130,8 @@ public sealed interface ServerCommand extends Command {
 
   record MemoryStats() implements ServerCommand {}
 
+  record ModuleList() implements ServerCommand {}
+
   record Lolwut() implements ServerCommand {}
 
   /** @param name of a master; empty if the question has none */

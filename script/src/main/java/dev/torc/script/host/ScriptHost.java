@@ -1,6 +1,7 @@
 package dev.torc.script.host;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import java.util.List;
@@ -31,6 +32,11 @@ public interface ScriptHost {
 
   /** @param level from 0 (debug) to 3 (warning) */
   void log(int level, Bytes message);
+
+  /** For {@code redis.REDIS_VERSION}. */
+  default RedisVersion version() {
+    return RedisVersion.CURRENT;
+  }
 
   /** For {@code os.clock}: a steady time, of which only differences count. */
   long nanos();

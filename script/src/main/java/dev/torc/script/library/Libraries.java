@@ -1,6 +1,7 @@
 package dev.torc.script.library;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.host.ScriptHost;
 import dev.torc.script.machine.Arguments;
@@ -10,6 +11,8 @@ import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
 import dev.torc.script.value.Memory;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** All that a script finds when it starts. */
 public final class Libraries {
@@ -20,17 +23,25 @@ public final class Libraries {
   private static final LuaTable STRING_FUNCTIONS = StringLibrary.table();
   private static final LuaTable OF_STRINGS = new LibraryTable("string.metatable", 1).set("__index", STRING_FUNCTIONS)
       .build();
-  private static final LuaTable GLOBALS = globals(true);
+  private static final List<LuaTable> GLOBALS = forEachVersion(version -> globals(version, true));
   /** For functions, which get their keys and arguments as parameters. */
-  private static final LuaTable GLOBALS_OF_FUNCTIONS = globals(false);
+  private static final List<LuaTable> GLOBALS_OF_FUNCTIONS = forEachVersion(version -> globals(version, false));
   /** For the code that registers functions. */
-  private static final LuaTable GLOBALS_OF_LOADING = protect(
-      new LibraryTable("_G", 0).set("redis", protect(RedisLibrary.loading())));
+  private static final List<LuaTable> GLOBALS_OF_LOADING = forEachVersion(
+      version -> protect(new LibraryTable("_G", 0).set("redis", protect(RedisLibrary.loading(version)))));
 
   private Libraries() {}
 
+  private static List<LuaTable> forEachVersion(Function<RedisVersion, LuaTable> globals) {
+    return Stream.of(RedisVersion.values()).map(globals).toList();
+  }
+
+  private static LuaTable chosen(List<LuaTable> globals, Machine machine) {
+    return globals.get(machine.host().version().ordinal());
+  }
+
   /** @param hasKeys whether there are KEYS and ARGV */
-  private static LuaTable globals(boolean hasKeys) {
+  private static LuaTable globals(RedisVersion version, boolean hasKeys) {
     var globals = new LibraryTable("_G", 2);
     globals.set("_G", false);
     BaseLibrary.addTo(globals);
@@ -43,7 +54,7 @@ public final class Libraries {
         .set("struct", StructLibrary.table())
         .set("cmsgpack", MessagePackLibrary.table())
         .set("bit", BitLibrary.table())
-        .set("redis", RedisLibrary.table());
+        .set("redis", RedisLibrary.table(version));
     if (hasKeys) {
       globals.set("KEYS", false).set("ARGV", false);
     }
@@ -77,7 +88,7 @@ public final class Libraries {
   /** A machine that is ready to run a script. */
   public static Machine machine(ScriptHost host, long memoryBytes, long seed, List<Bytes> keys, List<Bytes> arguments) {
     var machine = machine(host, memoryBytes, seed);
-    var globals = GLOBALS.copy(machine.memory());
+    var globals = chosen(GLOBALS, machine).copy(machine.memory());
     globals.put(ALL, globals);
     globals.put(KEYS, list(keys, machine.memory()));
     globals.put(ARGUMENTS, list(arguments, machine.memory()));
@@ -92,13 +103,13 @@ public final class Libraries {
   /** A machine for code that only registers functions. */
   public static Machine loader(ScriptHost host, long memoryBytes, long seed) {
     var machine = machine(host, memoryBytes, seed);
-    machine.setGlobals(GLOBALS_OF_LOADING);
+    machine.setGlobals(chosen(GLOBALS_OF_LOADING, machine));
     return machine;
   }
 
   /** Returns the functions that were registered. From now on they can use everything but that. */
   public static List<Registration> endLoading(Machine machine) {
-    var globals = GLOBALS_OF_FUNCTIONS.copy(machine.memory());
+    var globals = chosen(GLOBALS_OF_FUNCTIONS, machine).copy(machine.memory());
     globals.put(ALL, globals);
     machine.setGlobals(globals.makeReadOnly());
     var session = (RunState) machine.state();

@@ -26,22 +26,22 @@ final class RedisLibrary {
   private RedisLibrary() {}
 
   /** What the code of a library can use until it has registered its functions. */
-  static LibraryTable loading() {
-    return withLog(new LibraryTable("redis", 0)).add("register_function", Registration::register);
+  static LibraryTable loading(RedisVersion version) {
+    return withLog(version, new LibraryTable("redis", 0)).add("register_function", Registration::register);
   }
 
-  private static LibraryTable withLog(LibraryTable table) {
+  private static LibraryTable withLog(RedisVersion version, LibraryTable table) {
     return table.add("log", RedisLibrary::log)
         .set("LOG_DEBUG", 0.0)
         .set("LOG_VERBOSE", 1.0)
         .set("LOG_NOTICE", 2.0)
         .set("LOG_WARNING", 3.0)
-        .set("REDIS_VERSION_NUM", (double) RedisVersion.NUMBER)
-        .set("REDIS_VERSION", LuaString.constant(RedisVersion.TEXT));
+        .set("REDIS_VERSION_NUM", (double) version.number())
+        .set("REDIS_VERSION", LuaString.constant(version.text()));
   }
 
-  static LuaTable table() {
-    return withLog(new LibraryTable("redis", 0)
+  static LuaTable table(RedisVersion version) {
+    return withLog(version, new LibraryTable("redis", 0)
         .add("call", in -> call(in, true))
         .add("pcall", in -> call(in, false)))
         .add("setresp", RedisLibrary::setProtocol)

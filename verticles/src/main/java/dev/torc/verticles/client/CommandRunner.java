@@ -115,7 +115,7 @@ public final class CommandRunner implements CommandHandler {
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users(),
-        config.cluster().announceReplicas());
+        () -> node.view().redisVersion(), config.cluster().announceReplicas());
     this.messages = new PubSubCommands(vertx, node.clients(), node.shared(), node.memory().published());
     this.scripts = new ScriptCommands(this, messages, keys, node, interpreter, shell, context);
     this.settings = new SettingWaits(node, context, shell::isLive, scripts::readStored);

@@ -15,6 +15,7 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.topology.Advice;
 import dev.torc.cluster.topology.Balance;
+import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.UserTable;
 import java.util.Collections;
 import java.util.List;
@@ -65,6 +66,11 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
   /** The lowest {@link Format} of all members, including those that are down. Every member can read it. */
   public int format() {
     return Format.ofCluster(members);
+  }
+
+  /** The version that this node names to its clients. */
+  public RedisVersion redisVersion() {
+    return RedisVersion.of(format() > Format.SIXTH);
   }
 
   /** Why there is no topology to change. */

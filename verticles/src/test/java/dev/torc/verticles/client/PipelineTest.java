@@ -68,7 +68,7 @@ class PipelineTest extends SharedNode {
         "GET none");
     assertThat(replies.get(0)).isEqualTo("nil");
     assertThat(replies.get(1)).startsWith("['port', ");
-    assertThat(replies.get(2)).startsWith("{'server', 'redis', 'version', '7.4.0', 'proto', :3, 'id', :");
+    assertThat(replies.get(2)).startsWith("{'server', 'redis', 'version', '8.8.0', 'proto', :3, 'id', :");
     assertThat(replies.get(3)).isEqualTo("null");
     assertThat(replies.get(4)).startsWith("{'port', ");
     assertThat(replies.get(5)).startsWith("['server', ").contains("'proto', :2");

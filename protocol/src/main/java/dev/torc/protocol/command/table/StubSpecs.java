@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.Command.Answered;
+import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeyRange;
@@ -8,7 +9,7 @@ import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 
 /**
- * Commands about features that Torc does not have, which some clients send anyway. Their answers are correct and empty.
+ * Commands about features that Torc does not have, which some clients send anyway. Their answers are correct.
  */
 final class StubSpecs {
   static final String LATENCY = "admin noscript loading stale tip:request_policy:all_nodes";
@@ -20,7 +21,8 @@ final class StubSpecs {
     var group = new CommandGroup("server");
     group.container("MODULE", "4.0.0", "A container for module commands.",
         module -> module.row("LIST", 2, "admin noscript tip:nondeterministic_output_order", KeyRange.NONE, "4.0.0",
-            "O(1)", "Returns no modules.", words -> new Answered(RespValue.EMPTY_ARRAY)));
+            "O(1)", "Returns the module of Redis whose commands Torc has: JSON.",
+            words -> new ServerCommand.ModuleList()));
     return group.rows();
   }
 

@@ -17,6 +17,7 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.ClientSession;
 import dev.torc.verticles.client.connection.KeyspaceScope;
+import dev.torc.verticles.client.reply.ModuleReplies;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
@@ -35,12 +36,15 @@ public final class ConnectionCommands {
 
   private final ClientRegistry clients;
   private final Supplier<UserTable> users;
+  private final Supplier<RedisVersion> version;
   private final boolean announcesReplicas;
 
-  public ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users, boolean announcesReplicas) {
+  public ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users, Supplier<RedisVersion> version,
+      boolean announcesReplicas) {
     this.announcesReplicas = announcesReplicas;
     this.clients = clients;
     this.users = users;
+    this.version = version;
   }
 
   public RespValue reply(ConnectionCommand command, ClientConnection connection) {
@@ -118,10 +122,11 @@ public final class ConnectionCommands {
     }
     hello.version().ifPresent(session::version);
     hello.name().ifPresent(session::name);
-    return new RespMap().put("server", "redis").put("version", RedisVersion.TEXT)
+    var named = version.get();
+    return new RespMap().put("server", "redis").put("version", named.text())
         .put("proto", session.version().number()).put("id", session.id)
         .put("mode", connection.isSentinel() ? "sentinel" : connection.isStandalone() ? "standalone" : "cluster")
-        .put("role", "master").put("modules", RespValue.EMPTY_ARRAY).build();
+        .put("role", "master").put("modules", ModuleReplies.list(named)).build();
   }
 
   /** @param by the command, for ACL LOG */

@@ -6,7 +6,6 @@ import dev.torc.cluster.sentinel.MasterChoice;
 import dev.torc.cluster.sentinel.Masters;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.gossip.ClusterView;
@@ -95,8 +94,9 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
 
   private RespValue info(Masters masters, Moment now) {
     var names = masters.names();
-    var lines = new ArrayList<>(List.of("# Server", "redis_version:" + RedisVersion.TEXT, "redis_mode:sentinel",
-        "run_id:" + NodeNames.id(view.self().id()), "tcp_port:" + sentinelPort(view.self()), "", "# Sentinel",
+    var lines = new ArrayList<>(List.of("# Server", "redis_version:" + view.redisVersion().text(),
+        "redis_mode:sentinel", "run_id:" + NodeNames.id(view.self().id()), "tcp_port:" + sentinelPort(view.self()), "",
+        "# Sentinel",
         "sentinel_masters:" + names.size(), "sentinel_tilt:0"));
     for (int i = 0; i < names.size(); i++) {
       lines.add("master" + i + ":name=" + names.get(i).text().replaceAll("[,=]", "?") + ",status=ok,address="

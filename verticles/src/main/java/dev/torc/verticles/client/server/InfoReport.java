@@ -9,7 +9,6 @@ import dev.torc.cluster.requirement.DefaultLevels;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer.Owed;
 import dev.torc.engine.EngineFigures;
-import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.protocol.resp.RespValue;
@@ -17,6 +16,7 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.meter.ProcessFigures;
+import dev.torc.verticles.client.reply.ModuleReplies;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.EventCounts;
@@ -69,6 +69,8 @@ public final class InfoReport {
     sections.put("stats", this::stats);
     sections.put("replication", this::replication);
     sections.put("cpu", this::cpu);
+    sections.put("modules",
+        text -> ModuleReplies.lines(node.view().redisVersion()).forEach(it -> line(text, "module", it)));
     sections.put("errorstats", this::errorStats);
     sections.put("cluster", this::cluster);
     sections.put("keyspace", this::keyspace);
@@ -110,9 +112,9 @@ public final class InfoReport {
   }
 
   /** The lines by which clients decide whether they talk to a cluster. */
-  private static void identify(String section, boolean isStandalone, StringBuilder text) {
+  private void identify(String section, boolean isStandalone, StringBuilder text) {
     if (section.equals("server")) {
-      line(text, "redis_version", RedisVersion.TEXT);
+      line(text, "redis_version", node.view().redisVersion().text());
       line(text, "redis_mode", isStandalone ? "standalone" : "cluster");
     } else if (section.equals("cluster")) {
       line(text, "cluster_enabled", isStandalone ? 0 : 1);

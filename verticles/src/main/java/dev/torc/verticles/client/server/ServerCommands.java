@@ -6,7 +6,6 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
@@ -16,6 +15,7 @@ import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.ClusterReplies;
+import dev.torc.verticles.client.reply.ModuleReplies;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
@@ -117,7 +117,8 @@ public final class ServerCommands {
       }
       text.append(' ').append(member.name()).append('\n');
     }
-    return new RespValue.Verbatim(text + "Torc " + InfoReport.version() + ", Redis ver. " + RedisVersion.TEXT + "\n");
+    return new RespValue.Verbatim(
+        text + "Torc " + InfoReport.version() + ", Redis ver. " + view.redisVersion().text() + "\n");
   }
 
   /**
@@ -193,6 +194,7 @@ public final class ServerCommands {
       }
       case ServerCommand.LatencyHistogram asked -> times.histograms(asked.names());
       case ServerCommand.MemoryStats stats -> MemoryUse.of(node, node.engine().figures()).stats(node);
+      case ServerCommand.ModuleList _ -> ModuleReplies.list(node.view().redisVersion());
       case ServerCommand.Lolwut art -> drawing();
       case ServerCommand.Shutdown shutdown -> shutDown(connection);
       case ServerCommand.ConfigSet set -> throw new IllegalArgumentException("its reply follows later");

@@ -176,10 +176,10 @@ class ObservationTest extends SharedNode {
   @Test
   void theSmallCommandsAnswer() {
     assertThat(client.askAll("SAVE", "BGSAVE SCHEDULE", "BGREWRITEAOF", "MODULE LIST", "OBJECT IDLETIME none"))
-        .containsExactly("+OK", "+Background saving started", "+Background append only file rewriting started", "[]",
-            "nil");
+        .containsExactly("+OK", "+Background saving started", "+Background append only file rewriting started",
+            "[['name', 'ReJSON', 'ver', :80800, 'path', '', 'args', []]]", "nil");
     assertThat(client.ask("INFO persistence")).contains("rdb_saves:3\r");
-    assertThat(client.ask("LOLWUT")).contains("#".repeat(64) + " torc\n", RedisVersion.TEXT);
+    assertThat(client.ask("LOLWUT")).contains("#".repeat(64) + " torc\n", RedisVersion.CURRENT.text());
   }
 
   @Test

@@ -35,7 +35,8 @@ class ServerCommandsTest extends SharedNode {
   @Test
   void infoHasWhatClientsRead() {
     client.ask("SET a 1");
-    assertThat(client.ask("INFO")).contains("redis_version:7.4.0\r\n", "redis_mode:cluster\r\n",
+    assertThat(client.ask("INFO")).contains("redis_version:8.8.0\r\n", "module:name=ReJSON,ver=80800,",
+        "redis_mode:cluster\r\n",
         "tcp_port:" + node.config().client().port() + "\r\n", "run_id:", "role:master\r\n", "loading:0\r\n",
         "connected_clients:",
         "master_repl_offset:0\r\n", "connected_slaves:0\r\n", "cluster_enabled:1\r\n", "db0:keys=1,", "# Torc\r\n",
