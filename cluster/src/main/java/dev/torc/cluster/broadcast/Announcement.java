@@ -17,6 +17,10 @@ public record Announcement(List<Message> messages, List<KeyLink> links, boolean 
     return new Announcement(messages, List.of(), true);
   }
 
+  public boolean has(Message.Kind kind) {
+    return (kinds() & kind.bit()) != 0;
+  }
+
   int kinds() {
     int kinds = 0;
     for (var message : messages) {

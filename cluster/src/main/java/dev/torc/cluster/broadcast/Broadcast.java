@@ -32,6 +32,8 @@ import java.util.function.Predicate;
 public final class Broadcast {
   /** After so long a time without an event, this node was paused. It then reads its sockets before it judges others. */
   private static final long PAUSE_MILLIS = 200;
+  /** Also an idle node has an event within this time. */
+  private static final long IDLE_MILLIS = 2_000;
   private static final long PART_BYTES = 256 << 10;
 
   /**
@@ -45,8 +47,9 @@ public final class Broadcast {
   /**
    * @param timeoutMillis how long an announcement waits for a majority
    * @param maxBytes of the announcements that are not settled, and of those that wait for a predecessor
+   * @param downMillis a node that is silent for less time does not count as down
    */
-  public record Limits(long timeoutMillis, long maxBytes) {}
+  public record Limits(long timeoutMillis, long maxBytes, long downMillis) {}
 
   /** @param then null if no client waits */
   private record Waiting(Announcement announcement, Reception reception, Consumer<Reception> then) {}
@@ -423,9 +426,15 @@ public final class Broadcast {
     }
   }
 
-  /** These nodes have not answered a question within {@link #lateMillis}. All other nodes learn that. */
-  public void onSilent(List<NodeId> nodes, Moment now) {
+  /**
+   * These nodes have not answered a question within {@link #lateMillis}. All other nodes learn that. If the question
+   * has taken much longer, this node was paused, and the answers may wait in its sockets.
+   */
+  public void onSilent(List<NodeId> nodes, Moment asked, Moment now) {
     flush(now);
+    if (now.steadyMillis() - asked.steadyMillis() > lateMillis() + PAUSE_MILLIS) {
+      return;
+    }
     var timely = nodes.stream().map(receivers::get).filter(it -> it != null && !it.isLate()).toList();
     timely.forEach(receiver -> makeLate(receiver, now));
     if (!timely.isEmpty()) {
@@ -477,10 +486,15 @@ public final class Broadcast {
         - 2 * farthestMillis(), now);
   }
 
+  /** Nothing is passed on to a node that counts as down. Only the origins could show it the gaps, and they may die. */
   private void onEvent(Moment now) {
-    if (now.steadyMillis() - eventMillis > PAUSE_MILLIS) {
+    long pause = now.steadyMillis() - eventMillis;
+    eventMillis = now.steadyMillis();
+    if (pause > PAUSE_MILLIS) {
       awakeMillis = now.steadyMillis() + PAUSE_MILLIS;
     }
-    eventMillis = now.steadyMillis();
+    if (pause >= Math.max(IDLE_MILLIS, limits.downMillis) && !receivers.isEmpty()) {
+      inbox.disconnect(Message.ALL_KINDS, "this node was paused for " + pause + " ms", now);
+    }
   }
 }

@@ -28,6 +28,8 @@ final class CommitOrder {
   private static final long MEMORY_MILLIS = 10_000;
   private static final int MAX_KEYS = 100_000;
   private static final int MAX_KEYS_WITH_SKIPS = 10_000;
+  /** What a message that waits keeps for each of its receivers. */
+  private static final long RECEIVER_BYTES = 48;
 
   enum Verdict {
     NEW,
@@ -57,7 +59,7 @@ final class CommitOrder {
     private Held(Announcement announcement, List<Subscribers.Parcel> parcels, long sinceMillis) {
       this.links = announcement.links();
       this.parcels = parcels;
-      this.bytes = announcement.bytes();
+      this.bytes = announcement.bytes() + RECEIVER_BYTES * parcels.stream().mapToLong(Subscribers.Parcel::receivers).sum();
       this.sinceMillis = sinceMillis;
     }
   }

@@ -38,8 +38,13 @@ public final class EnvelopeCodec {
   }
 
   private static void write(Announcement announcement, ByteWriter out) {
-    out.all(announcement.messages(), (it, to) -> to.u8(it.kind().ordinal()).bytes(it.name()).bytes(it.text()))
-        .all(announcement.links(), KeyLink::write).bool(announcement.isFinal());
+    out.all(announcement.messages(), EnvelopeCodec::write).all(announcement.links(), KeyLink::write)
+        .bool(announcement.isFinal());
+  }
+
+  private static void write(Message message, ByteWriter out) {
+    out.u8(message.kind().ordinal()).bytes(message.name()).bytes(message.text()).optional(message.owner(),
+        (node, to) -> to.i64(node.value()));
   }
 
   /**
@@ -77,7 +82,7 @@ public final class EnvelopeCodec {
 
   private static Announcement announcement(ByteReader in) {
     var kinds = Message.Kind.values();
-    return new Announcement(in.all(it -> new Message(it.oneOf(kinds), it.bytes(), it.bytes())), in.all(KeyLink::read),
+    return new Announcement(in.all(it -> new Message(it.oneOf(kinds), it.bytes(), it.bytes(), it.optional(EnvelopeCodec::node))), in.all(KeyLink::read),
         in.bool());
   }
 }

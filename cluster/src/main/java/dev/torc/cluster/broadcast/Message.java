@@ -1,11 +1,17 @@
 package dev.torc.cluster.broadcast;
 
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import java.util.List;
+import java.util.Optional;
 
-/** What a node passes to the clients of all nodes. Only the {@link Subscribers} read its name and its text. */
-public record Message(Kind kind, Bytes name, Bytes text) {
+/**
+ * What a node passes to the clients of all nodes. Only the {@link Subscribers} read its name and its text.
+ *
+ * @param owner of an event, the node that sends it to cluster clients. Without it, each node goes by its own slots
+ */
+public record Message(Kind kind, Bytes name, Bytes text, Optional<NodeId> owner) {
   public static final List<Kind> KINDS = List.of(Kind.values());
   public static final int ALL_KINDS = (1 << KINDS.size()) - 1;
   private static final int OVERHEAD_BYTES = 64;
@@ -29,6 +35,10 @@ public record Message(Kind kind, Bytes name, Bytes text) {
     boolean isCounted() {
       return this != EVENT && this != COMMAND;
     }
+  }
+
+  public Message(Kind kind, Bytes name, Bytes text) {
+    this(kind, name, text, Optional.empty());
   }
 
   public static Message of(PubSubCommand.Publish publish) {

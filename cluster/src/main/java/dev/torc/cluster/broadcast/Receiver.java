@@ -57,7 +57,7 @@ final class Receiver {
     return isBack;
   }
 
-  /** A node that is down is cut off from most others, and disconnects its subscribers itself. */
+  /** A node that is down was paused or cut off from most others, and disconnects its subscribers itself. */
   int wanted() {
     return member.isDown() ? 0 : wanted;
   }
