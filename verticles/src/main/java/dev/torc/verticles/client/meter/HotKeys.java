@@ -2,6 +2,7 @@ package dev.torc.verticles.client.meter;
 
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,16 @@ public final class HotKeys {
     static Name of(int database, Bytes key) {
       boolean isLong = key.size() > LONGEST_BYTES;
       return new Name(database, isLong ? key.slice(0, LONGEST_BYTES) : key, isLong);
+    }
+
+    /** As in INFO, three dots follow the beginning of a long key. */
+    Bytes shown() {
+      if (!isCut) {
+        return key;
+      }
+      var marked = Arrays.copyOf(key.array(), LONGEST_BYTES + 3);
+      Arrays.fill(marked, LONGEST_BYTES, marked.length, (byte) '.');
+      return Bytes.of(marked);
     }
   }
 
@@ -109,7 +120,7 @@ public final class HotKeys {
     public List<Map.Entry<Bytes, Long>> busiest(int count) {
       synchronized (HotKeys.this) {
         return window.counters.entrySet().stream()
-            .map(it -> Map.entry(it.getKey().key, (long) ONE_IN * (it.getValue().count - it.getValue().tookOver)))
+            .map(it -> Map.entry(it.getKey().shown(), (long) ONE_IN * (it.getValue().count - it.getValue().tookOver)))
             .sorted(Map.Entry.<Bytes, Long>comparingByValue().reversed().thenComparing(Map.Entry::getKey)).limit(count)
             .toList();
       }

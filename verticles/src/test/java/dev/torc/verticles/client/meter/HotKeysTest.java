@@ -68,6 +68,15 @@ class HotKeysTest {
     assertThat(keys.hottest(NOW)).allMatch(key -> key.name().size() == HotKeys.LONGEST_BYTES);
   }
 
+  @Test
+  void aTallyMarksTheBeginningOfALongKey() {
+    var tally = keys.beginTally(NOW, 1_000, _ -> true);
+    var beginning = "k".repeat(HotKeys.LONGEST_BYTES);
+    add(2, beginning + "ey", NOW);
+    add(1, beginning, NOW);
+    assertThat(tally.busiest(9)).extracting(it -> it.getKey().text()).containsExactly(beginning + "...", beginning);
+  }
+
   private void add(int times, String key, long millis) {
     for (int i = 0; i < times; i++) {
       keys.add(0, Bytes.of(key), millis);
