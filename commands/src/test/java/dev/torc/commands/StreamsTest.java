@@ -8,7 +8,9 @@ import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** What the comparison with Redis cannot show of streams: clocks, limits and costs. */
@@ -150,6 +152,70 @@ class StreamsTest {
     assertThat(own.ask("XINFO STREAM s")).contains("pids-tracked 0 iids-tracked 0 iids-added 10 iids-duplicates 1");
     assertThat(own.ask("XADD s MAXLEN 0 IDMP producer0 m * a b")).isEqualTo("1100000-0");
     assertThat(keyspace.count(new KeyName(0, Bytes.of("s")))).as("header, settings, producer, message").isEqualTo(6);
+  }
+
+  @Test
+  void aTrimmingFreesExpiredMessagesAlsoAfterARestoreAndASetId() {
+    var own = new Model(keyspace);
+    own.repeat(10, "XADD s IDMP producer# m * a b");
+    own.execute(List.of(Bytes.of("RESTORE"), Bytes.of("copy"), Bytes.of("0"), dump(own)));
+    own.execute("XSETID copy 1000001-0");
+    own.execute("XTRIM s MAXLEN 0");
+    assertThat(own.ask("XADD s IDMP producer0 m * a b")).isEqualTo("1000000-0");
+    own.nowMillis += 100_000;
+    for (var key : List.of("s", "copy")) {
+      own.execute("XTRIM " + key + " MAXLEN 0");
+      assertThat(keyspace.count(new KeyName(0, Bytes.of(key)))).as("header, settings").isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aDumpNeedsRedis8OnlyForMessagesOrLimits() {
+    model.execute("XADD s IDMP p m * a b");
+    assertThat(dump(model).at(0)).isEqualTo((byte) 27);
+    model.nowMillis += 100_000;
+    assertThat(dump(model).at(0)).isEqualTo((byte) 19);
+    model.execute("XCFGSET s IDMP-MAXSIZE 5");
+    assertThat(dump(model).at(0)).isEqualTo((byte) 27);
+  }
+
+  private static Bytes dump(Model of) {
+    return ((RespValue.Bulk) of.execute("DUMP s")).bytes();
+  }
+
+  /** A pending entry that cannot be decoded fails each command that passes it. */
+  @Test
+  void claimPassesNoPendingEntryWhileNoneCanBeIdle() {
+    model.execute("XADD s 1-0 a b");
+    model.execute("XGROUP CREATE s g 0");
+    model.execute("XREADGROUP GROUP g c CLAIM 100 STREAMS s >");
+    var key = new KeyName(0, Bytes.of("s"));
+    var pending = keyspace.inOrder(key, SortPosition.FIRST, false, 0).filter(it -> it.name().at(0) == 3).findFirst()
+        .orElseThrow();
+    keyspace.putElement(key, KeyElement.item(pending.name(), Bytes.EMPTY));
+    model.nowMillis += 99;
+    assertThat(model.execute("XREADGROUP GROUP g d CLAIM 100 STREAMS s >")).isEqualTo(RespValue.NIL_ARRAY);
+    keyspace.putElement(key, pending);
+    model.nowMillis++;
+    assertThat(model.ask("XREADGROUP GROUP g d CLAIM 100 STREAMS s >")).isEqualTo("s 1-0 a b 100 1");
+  }
+
+  @Test
+  void claimFindsEachIdleEntryWhateverTheClockAndTheOtherCommands() {
+    var own = new Model();
+    var random = new SplittableRandom(1);
+    var commands = List.of("XREADGROUP GROUP g c COUNT 1 STREAMS s >", "XREADGROUP GROUP g c STREAMS s 0",
+        "XCLAIM s g c 0 1-# IDLE 70 FORCE", "XNACK s g FAIL IDS 1 1-# FORCE", "XACK s g 1-#", "XGROUP SETID s g 0",
+        "XAUTOCLAIM s g c 20 0");
+    own.repeat(5, "XADD s 1-# a b");
+    own.execute("XGROUP CREATE s g 0");
+    for (int i = 0; i < 2_000; i++) {
+      own.nowMillis += random.nextInt(-20, 30);
+      own.execute(commands.get(random.nextInt(commands.size())).replace("#", "" + random.nextInt(5)));
+      int minMillis = random.nextInt(1, 100);
+      own.execute("XREADGROUP GROUP g d CLAIM " + minMillis + " STREAMS s >");
+      assertThat(own.ask("XPENDING s g IDLE " + minMillis + " - + 9")).as("step %d", i).isEmpty();
+    }
   }
 
   @Test

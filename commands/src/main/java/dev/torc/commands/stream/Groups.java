@@ -74,8 +74,8 @@ record Groups(CommandRun run) {
       stream.setHeader(Layout.Header.EMPTY);
     }
     var lastId = create.lastId().orElse(stream.header().lastId());
-    stream.put(
-        new Layout.Group(create.group(), lastId, Math.min(create.entriesRead(), stream.header().added()), 0).element());
+    long entriesRead = Math.min(create.entriesRead(), stream.header().added());
+    stream.put(new Layout.Group(create.group(), lastId, entriesRead, 0, 0).element());
     stream.emit("xgroup-create");
     return RespValue.OK;
   }

@@ -61,44 +61,54 @@ final class Layout {
   /**
    * @param added the number of entries that the stream has ever had
    * @param reusedId the greatest last id that XSETID has taken back. Entries up to it may have been added out of order
+   * @param hasProducers whether the stream may have a {@link Message}. From format 7 on, and stored only if true
    */
-  record Header(long length, StreamId lastId, StreamId maxDeletedId, long added, StreamId reusedId) {
-    static final Header EMPTY = new Header(0, StreamId.ZERO, StreamId.ZERO, 0, StreamId.ZERO);
+  record Header(long length, StreamId lastId, StreamId maxDeletedId, long added, StreamId reusedId,
+      boolean hasProducers) {
+    static final Header EMPTY = new Header(0, StreamId.ZERO, StreamId.ZERO, 0, StreamId.ZERO, false);
 
     static Header of(KeyElement element) {
       var in = reader(element);
-      return new Header(in.i64(), readId(in), readId(in), in.i64(), readId(in));
+      return new Header(in.i64(), readId(in), readId(in), in.i64(), readId(in), in.remaining() > 0 && in.u8() == 1);
     }
 
     KeyElement element() {
       return item(HEADER, BigEndian.of(length), lastId.bytes(), maxDeletedId.bytes(), BigEndian.of(added),
-          reusedId.bytes());
+          reusedId.bytes(), hasProducers ? Bytes.of(new byte[] {1}) : Bytes.EMPTY);
     }
 
     Header adding(StreamId id) {
-      return new Header(length + 1, id, maxDeletedId, added + 1, reusedId);
+      return new Header(length + 1, id, maxDeletedId, added + 1, reusedId, hasProducers);
+    }
+
+    Header withProducers() {
+      return new Header(length, lastId, maxDeletedId, added, reusedId, true);
     }
 
     /** @param deletedId {@link StreamId#ZERO} if the entries are trimmed */
     Header removing(long count, StreamId deletedId) {
-      return new Header(length - count, lastId, maxDeletedId.max(deletedId), added, reusedId);
+      return new Header(length - count, lastId, maxDeletedId.max(deletedId), added, reusedId, hasProducers);
     }
   }
 
   /**
    * @param entriesRead how many of all entries ever added are not after the last id, or {@link StreamCommand#UNKNOWN}
-   * @param released the number of its pending entries without a consumer. It is stored only if there are any
+   * @param released the number of its pending entries without a consumer
+   * @param earliestMillis no pending entry is released, or was delivered before this time; 0 if that is not known. The
+   *   last two fields are from format 7 on, and are not stored if both are 0
    */
-  record Group(Bytes name, StreamId lastId, long entriesRead, long released) {
+  record Group(Bytes name, StreamId lastId, long entriesRead, long released, long earliestMillis) {
     static Group of(KeyElement element) {
       var in = reader(element);
       return new Group(element.name().slice(1, element.name().size()), readId(in), in.i64(),
-          in.remaining() > 0 ? in.i64() : 0);
+          in.remaining() > 0 ? in.i64() : 0, in.remaining() > 0 ? in.i64() : 0);
     }
 
     KeyElement element() {
       return item(group(name), lastId.bytes(), BigEndian.of(entriesRead),
-          released == 0 ? Bytes.EMPTY : BigEndian.of(released));
+          released == 0 && earliestMillis == 0
+              ? Bytes.EMPTY
+              : joined(BigEndian.of(released), BigEndian.of(earliestMillis)));
     }
   }
 

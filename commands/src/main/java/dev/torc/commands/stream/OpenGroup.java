@@ -41,7 +41,7 @@ final class OpenGroup {
   }
 
   void setLastId(StreamId lastId, long entriesRead) {
-    state = new Layout.Group(state.name(), lastId, entriesRead, state.released());
+    state = new Layout.Group(state.name(), lastId, entriesRead, state.released(), state.earliestMillis());
     stream.put(state.element());
   }
 
@@ -120,7 +120,13 @@ final class OpenGroup {
   }
 
   private void countReleased(int more) {
-    state = new Layout.Group(state.name(), state.lastId(), state.entriesRead(), state.released() + more);
+    state = new Layout.Group(state.name(), state.lastId(), state.entriesRead(), state.released() + more,
+        state.earliestMillis());
+    hasUnsavedState = true;
+  }
+
+  private void setEarliest(long millis) {
+    state = new Layout.Group(state.name(), state.lastId(), state.entriesRead(), state.released(), millis);
     hasUnsavedState = true;
   }
 
@@ -160,22 +166,36 @@ final class OpenGroup {
 
   /**
    * The pending entries that have been idle for longest, without the deleted ones. Released ones come first. It passes
-   * all pending entries, because an index by time would cost each delivery two more writes.
+   * all pending entries, because an index by time would cost each delivery two more writes. If none is idle, the group
+   * stores the earliest delivery. Later calls pass no entry until that delivery can be idle.
    */
   List<Layout.Pending> idlest(long minMillis, long count) {
+    long nowMillis = run.input().nowMillis();
+    if (excludesIdle(state.earliestMillis(), minMillis)) {
+      return List.of();
+    }
     var kept = new TreeSet<>(
         Comparator.comparingLong(Layout.Pending::deliveredMillis).thenComparing(Layout.Pending::id));
-    pending(StreamId.ZERO, StreamId.LAST, false).filter(it -> it.isIdle(minMillis, run.input().nowMillis()))
-        .forEach(it -> {
-          if ((kept.size() < count || kept.comparator().compare(it, kept.last()) < 0)
-              && stream.find(Layout.entry(it.id())).isPresent()) {
-            kept.add(kept.size() < count ? counted(it) : it);
-          }
-          if (kept.size() > count) {
-            kept.removeLast();
-          }
-        });
+    long earliestMillis = nowMillis;
+    for (var each = pending(StreamId.ZERO, StreamId.LAST, false).iterator(); each.hasNext();) {
+      var next = each.next();
+      earliestMillis = Math.min(earliestMillis, next.shownMillis());
+      if (next.isIdle(minMillis, nowMillis) && (kept.size() < count || kept.comparator().compare(next, kept.last()) < 0)
+          && stream.find(Layout.entry(next.id())).isPresent()) {
+        kept.add(kept.size() < count ? counted(next) : next);
+      }
+      if (kept.size() > count) {
+        kept.removeLast();
+      }
+    }
+    if (excludesIdle(earliestMillis, minMillis) && !run.hasWaited()) {
+      setEarliest(earliestMillis);
+    }
     return List.copyOf(kept);
+  }
+
+  private boolean excludesIdle(long earliestMillis, long minMillis) {
+    return earliestMillis > 0 && Math.max(0, run.input().nowMillis() - earliestMillis) < minMillis;
   }
 
   Layout.Pending counted(Layout.Pending pending) {
@@ -193,6 +213,9 @@ final class OpenGroup {
         count(next.consumer(), 1);
         stream.put(next.indexElement(state.name()));
       }
+    }
+    if (next.shownMillis() < state.earliestMillis()) {
+      setEarliest(next.shownMillis());
     }
     stream.put(next.element(state.name()));
   }

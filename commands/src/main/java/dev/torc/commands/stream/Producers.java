@@ -2,25 +2,22 @@ package dev.torc.commands.stream;
 
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.run.CommandRun;
-import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.MessageName;
 import dev.torc.protocol.collection.ProducerLimits;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * What one stream remembers of its idempotent producers, during a command. A message counts until the time in the id of
- * its entry is older than the stream's duration. Each new message removes some of those that no longer count.
+ * its entry is older than the stream's duration. Each new message and each XTRIM removes some of those that no
+ * longer count.
  */
 final class Producers {
   private static final int REMOVED_AT_ONCE = 16;
-  private static final int DIGEST_BYTES = 16;
+  private static final int REMOVED_BY_TRIM = 256;
 
   private final CommandRun run;
   private final OpenStream stream;
@@ -46,21 +43,9 @@ final class Producers {
     return new StreamId(Math.max(0, run.input().nowMillis() - 1_000 * state.limits().durationSeconds() + 1), 0);
   }
 
-  /** The name of a message under IDMPAUTO. It does not depend on the order of the fields. */
   Bytes nameOf(List<Bytes> fields) {
     run.keyspace().onWork(fields.size(), 4 * fields.stream().mapToLong(Bytes::size).sum());
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      IntStream.range(0, fields.size() / 2).mapToObj(i -> fields.subList(2 * i, 2 * i + 2))
-          .sorted(Comparator.<List<Bytes>, Bytes>comparing(List::getFirst).thenComparing(List::getLast))
-          .flatMap(List::stream).forEachOrdered(word -> {
-            digest.update(BigEndian.of(word.size()).array());
-            digest.update(word.array());
-          });
-      return Bytes.of(digest.digest()).slice(0, DIGEST_BYTES);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("each JDK has SHA-256", impossible);
-    }
+    return MessageName.of(fields);
   }
 
   /** The id of the message's entry, if the message still counts. */
@@ -89,6 +74,13 @@ final class Producers {
     stream.put(
         new Layout.Producer(producer.messages() + 1, producer.lastId().max(message.id())).element(message.producer()));
     save(state.limits(), 1, 0);
+    if (!stream.header().hasProducers()) {
+      stream.setHeader(stream.header().withProducers());
+    }
+  }
+
+  void onTrim() {
+    oldest(Layout.messagesBefore(firstId()), REMOVED_BY_TRIM).forEach(this::forget);
   }
 
   /** An older message with long names must not make a new one fail. */

@@ -51,7 +51,7 @@ public final class StreamDumps {
       add(run, dumped.producers(), elements);
     }
     elements.add(new Layout.Header(dumped.entries().size(), dumped.lastId(), dumped.maxDeletedId(), dumped.added(),
-        StreamId.ZERO).element());
+        StreamId.ZERO, !dumped.producers().messages().isEmpty()).element());
     return elements;
   }
 
@@ -59,7 +59,7 @@ public final class StreamDumps {
   private static void add(CommandRun run, DumpedStream.Group group, List<KeyElement> elements) {
     run.count(0, (long) group.name().size() * (group.pending().size() + group.consumers().size()));
     elements
-        .add(new Layout.Group(group.name(), group.lastId(), group.entriesRead(), group.released().size()).element());
+        .add(new Layout.Group(group.name(), group.lastId(), group.entriesRead(), group.released().size(), 0).element());
     var releases = new TreeMap<StreamId, Integer>();
     group.released().forEach(id -> releases.put(id, releases.size()));
     var counts = new TreeMap<Bytes, Long>();

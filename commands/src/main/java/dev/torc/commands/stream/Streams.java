@@ -21,7 +21,7 @@ public record Streams(CommandRun run) {
   public RespValue execute(StreamCommand command) {
     return switch (command) {
       case StreamCommand.Add add -> add(add);
-      case StreamCommand.Trim trim -> RespValue.integer(trim(OpenStream.open(run, trim.key()), trim.trimming()));
+      case StreamCommand.Trim trim -> trim(trim);
       case StreamCommand.Del del -> delete(del);
       case StreamCommand.DelEach del ->
         new Removals(run, OpenStream.open(run, del.key()), del.references()).delete(del);
@@ -115,6 +115,14 @@ public record Streams(CommandRun run) {
     return RespValue.OK;
   }
 
+  private RespValue trim(StreamCommand.Trim trim) {
+    var stream = OpenStream.open(run, trim.key());
+    if (stream.header().hasProducers()) {
+      new Producers(run, stream).onTrim();
+    }
+    return RespValue.integer(trim(stream, trim.trimming()));
+  }
+
   private int trim(OpenStream stream, Trimming trimming) {
     return new Removals(run, stream, trimming.references().orElse(References.KEEPREF)).trim(trimming);
   }
@@ -153,7 +161,7 @@ public record Streams(CommandRun run) {
     stream.setHeader(new Layout.Header(old.length(), set.lastId(),
         set.maxDeletedId().equals(StreamId.ZERO) ? old.maxDeletedId() : set.maxDeletedId(),
         set.added().orElse(old.added()),
-        old.lastId().isAfter(set.lastId()) ? old.lastId().max(old.reusedId()) : old.reusedId()));
+        old.lastId().isAfter(set.lastId()) ? old.lastId().max(old.reusedId()) : old.reusedId(), old.hasProducers()));
     stream.emit("xsetid");
     return RespValue.OK;
   }

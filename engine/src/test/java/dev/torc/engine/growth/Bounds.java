@@ -99,6 +99,7 @@ final class Bounds {
           JSON.OBJLEN doc; JSON.OBJKEYS doc; JSON.ARRLEN doc .a; JSON.ARRINDEX doc .a 1; !JSON.ARRAPPEND doc .a 1
           !JSON.ARRINSERT doc .a 0 1; !JSON.ARRPOP doc .a; !JSON.ARRTRIM doc .a 0 0""",
       "with `CLAIM`, the group's pending entries", "!XREADGROUP GROUP g d CLAIM 999999 COUNT 1 STREAMS x >",
+      "the stream's producers of `IDMP`", "XINFO STREAM once",
       "the group's consumers", "XINFO CONSUMERS team g; XPENDING team g");
 
   /** In the order of a hash, removed elements lie evenly between the others. These forms pass them. */

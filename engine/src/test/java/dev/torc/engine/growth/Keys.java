@@ -61,6 +61,7 @@ final class Keys {
     fill("XGROUP CREATE team g 0 MKSTREAM", FIRST, FIRST + 1);
     fill("XGROUP CREATECONSUMER team g ~#; HSETEX old PX 5 FIELDS 1 ~# v", FIRST, end);
     fill("HSETEX stale PX 5 FIELDS 1 ~# v", FIRST, end);
+    fill("XADD once IDMP # m * f v", FIRST, end);
     var value = "x".repeat(STRING_BYTES_OF_AN_ELEMENT * size);
     commit(Stream.concat(lines("""
         SET a 1; SADD few ~500020 ~500021; HSET old stays v; XADD x 900000 f v; XREADGROUP GROUP g calm STREAMS x >

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 8.8, and writes that of Redis 7.0. A payload with
- * released entries or with a state of producers needs that of Redis 8.8. A file never has it.
+ * released entries, messages of producers or limits of its own needs that of Redis 8.8. A file never has it.
  *
  * <p>
  * The entries are in listpacks. Each begins with its numbers of live and deleted entries and a list of field names. An
@@ -77,9 +77,10 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
     this(entries, lastId, maxDeletedId, added, groups, Producers.NONE);
   }
 
-  /** Whether the form of Redis 7.0 holds all of it. */
-  boolean fitsRedis7() {
-    return producers.equals(Producers.NONE) && groups.stream().allMatch(it -> it.released.isEmpty());
+  /** Whether the form of Redis 7.0 holds all of it but the counters of the producers. */
+  public boolean fitsRedis7() {
+    return producers.limits.equals(ProducerLimits.DEFAULT) && producers.messages.isEmpty()
+        && groups.stream().allMatch(it -> it.released.isEmpty());
   }
 
   /** What Redis 7.0 and format 6 can hold of it. */
