@@ -8,6 +8,7 @@ import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;
 import dev.torc.compat.process.Load;
 import dev.torc.compat.process.OnEightCores;
+import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SingleNodes;
 import dev.torc.compat.process.Torc;
 import java.io.IOException;
@@ -59,6 +60,7 @@ class MixedFormatsTest {
         assertThat(nodes.ask(1, "INFO")).contains("redis_version:7.4.0").doesNotContain("ReJSON");
         assertThat(nodes.ask(1, "EVAL", "return redis.REDIS_VERSION", "0")).isEqualTo("7.4.0");
         assertThat(nodes.ask(1, "JSON.SET", "document", "$", "1")).containsAnyOf("needs format 7", "unknown command");
+        assertImportNamesWhatAStreamLoses();
       }
     }
   }
@@ -75,6 +77,19 @@ class MixedFormatsTest {
 
       assertThat(nodes.assertEnds("n2")).isEqualTo(1);
       assertThat(nodes.log("n2")).contains("the cluster has format 7, and this node has an older release, of format 6");
+    }
+  }
+
+  private void assertImportNamesWhatAStreamLoses() {
+    try (var source = RedisServer.startRecent("redis", "--repl-diskless-sync-delay", "0");
+        var redis = source.connect()) {
+      redis.call("XADD", "plain", "*", "f", "v");
+      redis.call("XADD", "once", "IDMP", "producer", "1", "*", "f", "v");
+      var imported = Torc.run("import", "redis://127.0.0.1:" + source.port(), "--port", "" + nodes.port(1), "--pass",
+          PASSWORD, "--state", password.resolveSibling("state").toString());
+      assertThat(imported.exit()).as(imported.text()).isEqualTo(2);
+      assertThat(imported.text()).contains("a part of \"once\"", "needs format 7", "Imported 2 keys")
+          .doesNotContain("plain");
     }
   }
 

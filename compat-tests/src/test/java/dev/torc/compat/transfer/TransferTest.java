@@ -256,6 +256,35 @@ class TransferTest {
         .contains("name, g, consumers, 5000", "last-delivered-id, 7-1").doesNotContain("first");
   }
 
+  /** The large stream is in the snapshot, and the other one in the commands behind it. */
+  @Test
+  void aStreamKeepsItsProducersAndItsReleasedEntries() {
+    var source = keep(RedisServer.startRecent("redis", with(OPEN, "--dir", "" + directory, "--appendfsync", "always")));
+    var state = "XCFGSET # IDMP-DURATION 900; XADD # IDMP p m * f v; XGROUP CREATE # g 0"
+        + "; XREADGROUP GROUP g c COUNT 1 STREAMS # >; XNACK # g FATAL IDS 1 1-1";
+    write(source, "XADD large 1-1 f " + "v".repeat(1 << 20) + "; " + state.replace("#", "large"));
+    write(source, "CONFIG SET appendonly yes");
+    Eventually.that("the base is written", LIMIT,
+        () -> call(source.port(), "INFO", "persistence").toString().contains("aof_rewrite_in_progress:0"));
+    var trimmed = "XADD trimmed DELREF IDMPAUTO p MAXLEN 0 * f v";
+    write(source, "XADD logged 1-1 f v; " + state.replace("#", "logged") + "; " + trimmed + "; " + trimmed);
+    assertSucceeds(run("import", directory.resolve("appendonlydir")));
+    var questions = "XADD # IDMP p m * f v; XRANGE # (1-1 +; XPENDING # g - + 9; XINFO GROUPS #";
+    try (var torc = cluster.connect(0); var redis = source.connect()) {
+      for (var lines : List.of(questions.replace("#", "large"), questions.replace("#", "logged"),
+          trimmed + "; XLEN trimmed")) {
+        assertThat(ask(torc, lines)).as(lines).isEqualTo(ask(redis, lines));
+      }
+      assertThat(ask(torc, "XINFO STREAM logged").toString()).contains("idmp-duration, 900");
+      var scanned = run("import", address(source), "--scan", "--replace", "--match", "large");
+      assertSucceeds(scanned);
+      assertThat(scanned.err()).contains("left out: the ids of IDMP in \"large\"");
+      assertThat(ask(torc, "XPENDING large g - + 9")).isEqualTo(ask(redis, "XPENDING large g - + 9"));
+      assertThat(((List<?>) torc.call("XINFO", "STREAM", "large")).subList(0, 20).toString())
+          .contains("idmp-duration, 900");
+    }
+  }
+
   @Test
   void aFileThatIsCutShortWritesNothing() throws IOException {
     var source = keep(RedisServer.start(OPEN));

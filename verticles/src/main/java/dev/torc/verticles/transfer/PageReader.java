@@ -1,6 +1,7 @@
 package dev.torc.verticles.transfer;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ProducerLimits;
 import dev.torc.protocol.collection.Scores;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.StreamEntry;
@@ -265,9 +266,20 @@ final class PageReader {
     long added = Math.max(length, numberOr(Answers.field(info, "entries-added"), 0));
     // Redis refuses a group that has read more than was added, which XSETID can bring about.
     var loadable = groups.stream().map(it -> new DumpedStream.Group(it.name(), it.lastId(),
-        Math.min(it.entriesRead(), added), it.consumers(), it.pending())).toList();
+        Math.min(it.entriesRead(), added), it.consumers(), it.pending(), it.released())).toList();
     parts.end(new DumpedStream(List.of(), id(Answers.field(info, "last-generated-id")),
-        deleted.equals(RespValue.NIL) ? StreamId.ZERO : id(deleted), added, loadable));
+        deleted.equals(RespValue.NIL) ? StreamId.ZERO : id(deleted), added, loadable, producers(info)));
+  }
+
+  /** No command but DUMP returns the messages. */
+  private DumpedStream.Producers producers(RespValue info) {
+    if (numberOr(Answers.field(info, "iids-tracked"), 0) > 0) {
+      sink.onLeftOut("the ids of IDMP in " + head + ", because the stream is read in pages");
+    }
+    return new DumpedStream.Producers(
+        new ProducerLimits(numberOr(Answers.field(info, "idmp-duration"), ProducerLimits.DEFAULT.durationSeconds()),
+            numberOr(Answers.field(info, "idmp-maxsize"), ProducerLimits.DEFAULT.maxMessages())),
+        List.of(), 0, 0);
   }
 
   private DumpedStream.Group group(RespValue info) {
@@ -275,12 +287,19 @@ final class PageReader {
     long nowMillis = SystemClock.wallMillis();
     var pending = new ArrayList<DumpedStream.Pending>();
     var consumers = new TreeMap<Bytes, DumpedStream.Consumer>();
+    var released = new ArrayList<StreamId>();
     eachRow(from -> askPage("XPENDING", head.name(), name, from, "+"), row -> {
+      var id = id(row.get(0));
       var consumer = string(row.get(1));
-      consumers.put(consumer, new DumpedStream.Consumer(consumer, nowMillis));
-      pending
-          .add(new DumpedStream.Pending(id(row.get(0)), consumer, nowMillis - Math.max(0, Answers.number(row.get(2))),
-              Answers.number(row.get(3))));
+      long idleMillis = Answers.number(row.get(2));
+      boolean isReleased = idleMillis == -1 && consumer.size() == 0;
+      if (isReleased) {
+        released.add(id);
+      } else {
+        consumers.put(consumer, new DumpedStream.Consumer(consumer, nowMillis));
+      }
+      pending.add(new DumpedStream.Pending(id, consumer, isReleased ? 0 : nowMillis - Math.max(0, idleMillis),
+          Answers.number(row.get(3))));
     });
     for (var it : Answers.items(ask("XINFO", "CONSUMERS", head.name(), name))) {
       var consumer = string(Answers.field(it, "name"));
@@ -288,7 +307,7 @@ final class PageReader {
           new DumpedStream.Consumer(consumer, nowMillis - Answers.number(Answers.field(it, "idle"))));
     }
     return new DumpedStream.Group(name, id(Answers.field(info, "last-delivered-id")),
-        numberOr(Answers.field(info, "entries-read"), -1), List.copyOf(consumers.values()), pending);
+        numberOr(Answers.field(info, "entries-read"), -1), List.copyOf(consumers.values()), pending, released);
   }
 
   /** Passes all rows of a range that is ordered by the ids with which they begin. Returns their number. */

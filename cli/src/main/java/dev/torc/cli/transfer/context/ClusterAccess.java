@@ -13,6 +13,7 @@ import dev.torc.client.TorcReply;
 import dev.torc.cluster.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.resp.RespLimits;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.transfer.Answers;
@@ -38,6 +39,8 @@ public final class ClusterAccess implements AutoCloseable {
   private final Map<Integer, TorcClient> clients = new ConcurrentHashMap<>();
   private final int maxBytes;
   private final int maxKeyBytes;
+  /** Null until a stream needs it. */
+  private Boolean hasFormatSeven;
 
   public static ClusterAccess of(AskedNode node) {
     return node.answer(NodeQuery.ANSWER_MILLIS, query -> {
@@ -81,6 +84,24 @@ public final class ClusterAccess implements AutoCloseable {
     return head.name().size() <= maxKeyBytes
         ? Optional.empty()
         : Optional.of("its name has " + head.name().size() + " bytes; allowed: " + maxKeyBytes + " (client.max-key)");
+  }
+
+  /** What the cluster can hold of a stream. The report gets what is lost. */
+  public DumpedStream fitted(DumpedPart.Head head, DumpedStream stream, TransferReport report) {
+    if (stream.fitsRedis7() || hasFormatSeven()) {
+      return stream;
+    }
+    report.problem("skipped a part of " + head + ": the state of IDMP and XNACK needs format 7, and a member of the"
+        + " cluster has an older release; complete the upgrade");
+    return stream.forRedis7();
+  }
+
+  /** A node names Redis 8 once each member has format 7. */
+  private synchronized boolean hasFormatSeven() {
+    if (hasFormatSeven == null) {
+      hasFormatSeven = !Answers.infoField(connect().askOne(0, "INFO", "server"), "redis_version").startsWith("7.");
+    }
+    return hasFormatSeven;
   }
 
   public TorcClient client(int database) {

@@ -5,6 +5,7 @@ import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.cli.transfer.context.TransferReport;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.verticles.time.SystemClock;
 import dev.torc.verticles.transfer.Answers;
@@ -95,7 +96,7 @@ public final class KeyLoader implements KeySink {
 
   @Override
   public void onPart(DumpedPart original) {
-    var part = rules.change.apply(original);
+    var part = fitted(rules.change.apply(original));
     if (!part.isFirst()) {
       onFurther(part);
     } else if (part.head().hasExpired(SystemClock.wallMillis())) {
@@ -108,6 +109,12 @@ public final class KeyLoader implements KeySink {
       beginLarge(part);
       onFurther(part);
     }
+  }
+
+  private DumpedPart fitted(DumpedPart part) {
+    return part.content() instanceof DumpedStream stream
+        ? new DumpedPart(part.head(), cluster.fitted(part.head(), stream, report), part.isFirst(), part.isLast())
+        : part;
   }
 
   private boolean fitsOneCommand(DumpedPart key) {

@@ -7,7 +7,9 @@ import dev.torc.cli.transfer.context.TransferReport;
 import dev.torc.client.TorcClient;
 import dev.torc.client.TorcReply;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ProducerLimits;
 import dev.torc.protocol.collection.StoredScore;
+import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedElement;
 import dev.torc.protocol.rdb.DumpedPart;
@@ -16,7 +18,9 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Writes one large key part by part. The next part is read while the cluster takes the one before. */
@@ -28,6 +32,8 @@ final class LargeKeyLoad {
   private final TransferReport report;
   private final List<List<Bytes>> commands = new ArrayList<>();
   private Future<List<TorcReply>> open = Future.succeededFuture(List.of());
+  /** The names of the commands that {@link #open} answers. */
+  private List<String> openNames = List.of();
 
   LargeKeyLoad(TorcClient client, DumpedPart.Head head, TransferReport report) {
     this.client = client;
@@ -79,9 +85,37 @@ final class LargeKeyLoad {
     for (var group : stream.groups()) {
       queue(words("XGROUP", "CREATE", head.name(), group.name(), group.lastId(), "ENTRIESREAD", group.entriesRead()));
       group.consumers().forEach(it -> queue(words("XGROUP", "CREATECONSUMER", head.name(), group.name(), it.name())));
-      group.pending().forEach(it -> queue(words("XCLAIM", head.name(), group.name(), it.consumer(), 0, it.id(), "TIME",
-          it.deliveredMillis(), "RETRYCOUNT", it.deliveries(), "FORCE", "JUSTID")));
+      addPending(group);
     }
+    addProducers(stream.producers());
+  }
+
+  /** The released entries come last, in the order of their release. */
+  private void addPending(DumpedStream.Group group) {
+    var released = new LinkedHashMap<StreamId, Long>();
+    group.released().forEach(id -> released.put(id, 0L));
+    for (var it : group.pending()) {
+      if (released.containsKey(it.id())) {
+        released.put(it.id(), it.deliveries());
+      } else {
+        queue(words("XCLAIM", head.name(), group.name(), it.consumer(), 0, it.id(), "TIME", it.deliveredMillis(),
+            "RETRYCOUNT", it.deliveries(), "FORCE", "JUSTID"));
+      }
+    }
+    released.forEach((id, deliveries) -> queue(
+        words("XNACK", head.name(), group.name(), "FAIL", "IDS", 1, id, "RETRYCOUNT", deliveries, "FORCE")));
+  }
+
+  /** The limits come first, because XCFGSET drops all messages. Messages that have expired are left out. */
+  private void addProducers(DumpedStream.Producers producers) {
+    var limits = producers.limits();
+    if (!limits.equals(ProducerLimits.DEFAULT)) {
+      queue(words("XCFGSET", head.name(), "IDMP-DURATION", limits.durationSeconds(), "IDMP-MAXSIZE",
+          limits.maxMessages()));
+    }
+    var expired = new StreamId(SystemClock.wallMillis() - 1_000 * limits.durationSeconds(), 0);
+    producers.messages().stream().filter(it -> it.id().isAfter(expired))
+        .forEach(it -> queue(words("XIDMPRECORD", head.name(), it.producer(), it.name(), it.id())));
   }
 
   private static List<Bytes> join(List<Bytes> first, Stream<Bytes> rest) {
@@ -101,23 +135,36 @@ final class LargeKeyLoad {
       commands.add(words("PEXPIREAT", head.name(), head.expiresAtMillis()));
     }
     var next = commands.stream().map(ClusterAccess::command).toList();
+    var names = commands.stream().map(words -> words.getFirst().text()).toList();
     commands.clear();
     await();
+    openNames = names;
     open = client.transaction(next);
   }
 
-  /** Only XCLAIM answers with an empty array, if the stream lacks the entry. An expired key lacks nothing. */
+  /** An expired key lacks nothing. */
   void await() {
     var replies = ClusterAccess.await(open);
     if (head.hasExpired(SystemClock.wallMillis())) {
       return;
     }
-    for (var reply : replies) {
-      if (reply.kind() == TorcReply.Kind.ERROR) {
-        report.problem("skipped a part of " + head + ": " + reply.asText());
-      } else if (reply.kind() == TorcReply.Kind.ARRAY && reply.asList().isEmpty()) {
-        report.problem("skipped a part of " + head + ": pending ids whose entries are deleted");
-      }
+    for (int i = 0; i < replies.size(); i++) {
+      loss(openNames.get(i), replies.get(i))
+          .ifPresent(what -> report.problem("skipped a part of " + head + ": " + what));
     }
+  }
+
+  /** XCLAIM, XNACK and XIDMPRECORD need the entry that they name. */
+  private static Optional<String> loss(String command, TorcReply reply) {
+    if (reply.kind() == TorcReply.Kind.ERROR) {
+      return Optional.of(
+          reply.asText().contains("No such message") ? "ids of IDMP whose entries are deleted" : reply.asText());
+    }
+    boolean lacksEntry = switch (command) {
+      case "XCLAIM" -> reply.asList().isEmpty();
+      case "XNACK" -> reply.asLong() == 0;
+      default -> false;
+    };
+    return lacksEntry ? Optional.of("pending ids whose entries are deleted") : Optional.empty();
   }
 }

@@ -10,6 +10,7 @@ import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.verticles.time.SystemClock;
 import dev.torc.verticles.transfer.Answers;
@@ -135,9 +136,13 @@ public final class HeldExpiries {
   private List<Bytes> restore(List<Bytes> words) {
     var unit = words.stream().skip(4).anyMatch(it -> it.isWord("ABSTTL")) ? "PXAT" : "PX";
     var payload = words.get(3);
-    if (DumpPayload.read(payload, context.cluster().maxBytes()) instanceof DumpPayload.Content.Elements elements) {
-      var key = new DumpedPart(new DumpedPart.Head(0, words.get(1), 0), elements, true, true);
+    var head = new DumpedPart.Head(0, words.get(1), 0);
+    var content = DumpPayload.read(payload, context.cluster().maxBytes());
+    if (content instanceof DumpPayload.Content.Elements elements) {
+      var key = new DumpedPart(head, elements, true, true);
       payload = key.hasFieldExpiries() ? hold(key).payload() : payload;
+    } else if (content instanceof DumpedStream stream && !stream.fitsRedis7()) {
+      payload = DumpPayload.of(context.cluster().fitted(head, stream, context.report()));
     }
     return words("RESTORE", words.get(1), number(words.get(2)) == 0 ? words.get(2) : time(unit, words.get(2)), payload,
         "ABSTTL", "REPLACE");

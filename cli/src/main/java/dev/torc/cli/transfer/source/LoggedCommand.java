@@ -29,9 +29,9 @@ import java.util.stream.Stream;
 public record LoggedCommand(List<Bytes> words, String name, boolean isCut, Checkpoint end) {
   /** Lua passes up to 8,000 arguments. The number is even, so no pair is cut. */
   private static final int PIECE_WORDS = 4_000;
-  /** They change no key, or only a cache, an encoding or the ids of IDMP. */
+  /** They change no key, or only a cache or an encoding. */
   private static final Set<String> WITHOUT_DATA = Set.of("SELECT", "PING", "REPLCONF", "MULTI", "EXEC", "PUBLISH",
-      "SPUBLISH", "PFCOUNT", "PFDEBUG", "XCFGSET", "XIDMPRECORD");
+      "SPUBLISH", "PFCOUNT", "PFDEBUG");
   private static final List<String> ADD_OPTIONS = List.of("NX", "XX", "GT", "LT", "CH");
 
   /** A key of the command. */
@@ -46,26 +46,9 @@ public record LoggedCommand(List<Bytes> words, String name, boolean isCut, Check
     }
     var words = items.stream().map(item -> RespInput.excess(item) > 0 ? Bytes.EMPTY : Answers.bytes(item)).toList();
     var name = words.getFirst().text().toUpperCase(Locale.ROOT);
-    return new LoggedCommand(name.equals("XADD") ? withoutProducer(words) : words, name,
+    return new LoggedCommand(name.equals("XADD") ? LoggedAddition.asRequest(words) : words, name,
         items.stream().anyMatch(item -> RespInput.excess(item) > 0), new Checkpoint(start + in.position(),
             name.equals("SELECT") ? (int) Answers.number(items.getLast()) : database));
-  }
-
-  /** The source has replaced the star by an id, unless IDMP has found a duplicate. No words are left of a duplicate. */
-  private static List<Bytes> withoutProducer(List<Bytes> words) {
-    var kept = new ArrayList<>(words);
-    for (int at = 2; at + 2 < kept.size();) {
-      switch (kept.get(at).text().toUpperCase(Locale.ROOT)) {
-        case "IDMP" -> kept.subList(at, at + 3).clear();
-        case "IDMPAUTO" -> kept.subList(at, at + 2).clear();
-        case "MAXLEN", "MINID", "LIMIT" -> at += kept.get(at + 1).text().matches("[=~]") ? 3 : 2;
-        case "NOMKSTREAM", "KEEPREF", "DELREF", "ACKED" -> at++;
-        default -> {
-          return (kept.size() < words.size() && kept.get(at).text().equals("*")) ? List.of() : kept;
-        }
-      }
-    }
-    return kept;
   }
 
   public boolean hasData() {
@@ -135,8 +118,11 @@ public record LoggedCommand(List<Bytes> words, String name, boolean isCut, Check
     return Optional.ofNullable(CommandTable.find(words)).filter(row -> row.accepts(words.size()));
   }
 
-  /** Short commands with the same effect, if the command treats its arguments one after the other. */
+  /** Short commands with the same effect, if the command is an XADD or treats its arguments one by one. */
   public static List<List<Bytes>> pieces(List<Bytes> words) {
+    if (words.getFirst().isWord("XADD")) {
+      return LoggedAddition.pieces(words);
+    }
     int head = words.size() <= PIECE_WORDS ? 0 : switch (words.getFirst().text().toUpperCase(Locale.ROOT)) {
       case "DEL", "UNLINK", "MSET" -> 1;
       case "SADD", "SREM", "HSET", "HMSET", "HDEL", "ZREM", "LPUSH", "RPUSH", "LPUSHX", "RPUSHX", "PFADD", "XDEL" -> 2;
