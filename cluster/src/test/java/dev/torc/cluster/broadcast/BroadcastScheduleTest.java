@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 class BroadcastScheduleTest {
   private static final long TICK_MILLIS = 20;
   private static final long MAX_BYTES = 1_000;
+  private static final long DOWN_MILLIS = 4_000;
   private static final int LISTENER = 2;
 
   private final Deque<Runnable> wire = new ArrayDeque<>();
@@ -27,11 +28,12 @@ class BroadcastScheduleTest {
   private Moment now = new Moment(0, 1_800_000_000_000L);
   private final long hlc = Hlc.atMillis(now.wallMillis() + 1_000);
   private int mute = -1;
+  private int connections = 1;
 
   @BeforeEach
   void start() {
     IntStream.range(0, 3).forEach(self -> nodes.add(new Broadcast(new NodeId(self), self + 1,
-        new Broadcast.Limits(2_000, MAX_BYTES), new Client(self == LISTENER), (to, envelope) -> {
+        new Broadcast.Limits(2_000, MAX_BYTES, DOWN_MILLIS), new Client(self == LISTENER), (to, envelope) -> {
           if (self != mute) {
             wire.add(() -> nodes.get((int) to.value()).onEnvelope(envelope, now));
           }
@@ -102,6 +104,38 @@ class BroadcastScheduleTest {
     assertThat(received).containsExactly(text);
   }
 
+  @Test
+  void aNodeThatMayHaveCountedAsDownDisconnectsBeforeALaterMessage() {
+    now = now.plus(DOWN_MILLIS - 1);
+    announce(1, Message.Kind.CHANNEL, "after a short pause");
+    pass(100);
+    now = now.plus(DOWN_MILLIS);
+    announce(1, Message.Kind.CHANNEL, "after a long pause");
+    pass(100);
+    assertThat(received).containsExactly("after a short pause", "disconnected", "after a long pause");
+  }
+
+  @Test
+  void aQuestionThatHasEndedInAnOwnPauseMakesNoNodeLate() {
+    var listener = new NodeId(LISTENER);
+    var asked = now;
+    now = now.plus(2_500);
+    nodes.getFirst().onSilent(List.of(listener), asked, now);
+    assertThat(nodes.getFirst().isLate(listener)).isFalse();
+    asked = now;
+    now = now.plus(nodes.getFirst().lateMillis());
+    nodes.getFirst().onSilent(List.of(listener), asked, now);
+    assertThat(nodes.getFirst().isLate(listener)).isTrue();
+  }
+
+  @Test
+  void theReceiversOfWaitingMessagesCountAgainstTheLimitOfMemory() {
+    connections = 100;
+    announce(1, Message.Kind.CHANNEL, "second", new KeyLink(7, hlc, hlc + 1));
+    pass(100);
+    assertThat(received).containsExactly("second");
+  }
+
   private List<Reception> announce(int node, Message.Kind kind, String text, KeyLink... links) {
     var result = new ArrayList<Reception>();
     var message = new Message(kind, Bytes.EMPTY, Bytes.of(text));
@@ -132,7 +166,7 @@ class BroadcastScheduleTest {
       return !listens || message.kind() != Message.Kind.CHANNEL ? Parcel.EMPTY : new Parcel() {
         @Override
         public int receivers() {
-          return 1;
+          return connections;
         }
 
         @Override

@@ -7,6 +7,7 @@ import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.json.JsonException;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedDocument;
@@ -96,7 +97,7 @@ final class PageReader {
   /** A group that was destroyed meanwhile has no consumers and no pending entries. */
   private RespValue ask(Object... words) {
     var reply = server.askOne(head.database(), words);
-    if (Answers.isError(reply, "WRONGTYPE") || Answers.isError(reply, "ERR no such key")) {
+    if (Answers.isError(reply, "WRONGTYPE") || Answers.isError(reply, Errors.NO_DOCUMENT) || Answers.isError(reply, "ERR no such key")) {
       throw new Unfit("it was replaced or deleted while it was read");
     }
     return Answers.isError(reply, "NOGROUP") ? RespValue.EMPTY_ARRAY : reply;

@@ -11,6 +11,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.verticles.client.connection.Channels;
@@ -91,7 +92,7 @@ public final class BroadcastShell {
       return CompletableFuture.completedFuture(postEach(announcement.messages()));
     }
     var settled = new CompletableFuture<Reception>();
-    broadcast.announce(announcement, settled::complete, SystemClock.now());
+    broadcast.announce(subscribers.withOwners(announcement), settled::complete, SystemClock.now());
     if (!isFlushDue && broadcast.hasUnsent()) {
       isFlushDue = true;
       Objects.requireNonNullElse(Vertx.currentContext(), loop).runOnContext(nothing -> flush());
@@ -212,8 +213,9 @@ public final class BroadcastShell {
 
   /** Asks the nodes that may have listeners. A silent one is late afterwards, so it delays only one command. */
   public CompletableFuture<List<Bytes>> askListeners(PubSubCommand.Kind kind, Bytes question) {
+    var asked = SystemClock.now();
     return clients.polls().ask(census(kind, question), shared).thenApply(answers -> {
-      onSilent(answers.missing());
+      onSilent(answers.missing(), asked);
       return answers.texts();
     });
   }
@@ -228,9 +230,9 @@ public final class BroadcastShell {
     return !broadcast.isLate(node);
   }
 
-  private synchronized void onSilent(List<NodeId> nodes) {
+  private synchronized void onSilent(List<NodeId> nodes, Moment asked) {
     if (!nodes.isEmpty()) {
-      broadcast.onSilent(nodes, SystemClock.now());
+      broadcast.onSilent(nodes, asked, SystemClock.now());
       afterEvent();
     }
   }

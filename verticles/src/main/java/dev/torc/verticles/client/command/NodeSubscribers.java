@@ -1,8 +1,10 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.broadcast.Announcement;
 import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.broadcast.Subscribers;
 import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
@@ -13,6 +15,7 @@ import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.slf4j.Logger;
@@ -106,9 +109,25 @@ final class NodeSubscribers implements Subscribers {
     if (classes.namesEvents()) {
       messages.add(publish("__keyevent@" + event.key().database() + "__:", name, event.key().bytes()));
     }
-    boolean isAnnouncedHere = !view.slots().entries().isEmpty()
-        && view.slots().node(event.key().slot()).equals(view.self().id());
-    return clients.channels().address(messages, client -> client.isClusterClient() && !isAnnouncedHere);
+    boolean isOwner = message.owner().or(() -> owner(event)).equals(Optional.of(view.self().id()));
+    return clients.channels().address(messages, client -> client.isClusterClient() && !isOwner);
+  }
+
+  /** The nodes may differ about a slot. So the origin of an event decides, and exactly one node sends it. */
+  Announcement withOwners(Announcement announcement) {
+    if (!announcement.has(Message.Kind.EVENT)) {
+      return announcement;
+    }
+    var messages = new ArrayList<>(announcement.messages());
+    messages.replaceAll(it -> it.kind() == Message.Kind.EVENT
+        ? new Message(it.kind(), it.name(), it.text(), owner(KeyEvent.decode(it.text())))
+        : it);
+    return new Announcement(messages, announcement.links(), announcement.isFinal());
+  }
+
+  private Optional<NodeId> owner(KeyEvent event) {
+    var slots = shared.current().slots();
+    return slots.entries().isEmpty() ? Optional.empty() : Optional.of(slots.node(event.key().slot()));
   }
 
   private static PubSubCommand.Publish publish(String prefix, Bytes name, Bytes message) {
