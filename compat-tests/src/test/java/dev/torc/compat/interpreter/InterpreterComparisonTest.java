@@ -7,6 +7,7 @@ import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
+import dev.torc.commands.run.Segmentation;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.resp.RawReply;
 import dev.torc.compat.resp.RespSocket;
@@ -310,7 +311,8 @@ class InterpreterComparisonTest {
 
   private CommandInterpreter.Executed execute(List<String> words, RespVersion version) {
     return INTERPRETER.execute(BlockingCommand.inTransaction(parse(words)), keyspace,
-        new CommandInput(0, System.currentTimeMillis(), random, false, version));
+        new CommandInput(0, System.currentTimeMillis(), random, false, version, true, Segmentation.NEVER,
+            elements -> {}));
   }
 
   private static Command parse(List<String> words) {
