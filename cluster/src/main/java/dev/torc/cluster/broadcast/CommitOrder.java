@@ -59,7 +59,8 @@ final class CommitOrder {
     private Held(Announcement announcement, List<Subscribers.Parcel> parcels, long sinceMillis) {
       this.links = announcement.links();
       this.parcels = parcels;
-      this.bytes = announcement.bytes() + RECEIVER_BYTES * parcels.stream().mapToLong(Subscribers.Parcel::receivers).sum();
+      this.bytes = announcement.bytes()
+          + RECEIVER_BYTES * parcels.stream().mapToLong(Subscribers.Parcel::receivers).sum();
       this.sinceMillis = sinceMillis;
     }
   }

@@ -82,7 +82,9 @@ public final class EnvelopeCodec {
 
   private static Announcement announcement(ByteReader in) {
     var kinds = Message.Kind.values();
-    return new Announcement(in.all(it -> new Message(it.oneOf(kinds), it.bytes(), it.bytes(), it.optional(EnvelopeCodec::node))), in.all(KeyLink::read),
+    return new Announcement(
+        in.all(it -> new Message(it.oneOf(kinds), it.bytes(), it.bytes(), it.optional(EnvelopeCodec::node))),
+        in.all(KeyLink::read),
         in.bool());
   }
 }

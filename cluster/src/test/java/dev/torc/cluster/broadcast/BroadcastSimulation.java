@@ -121,7 +121,8 @@ final class BroadcastSimulation {
 
     private Node(int index, int size) {
       this.index = index;
-      this.broadcast = new Broadcast(new NodeId(index + 1), random.nextLong(), new Broadcast.Limits(2_000, 1 << 20, 2 * NOTICE_MILLIS),
+      this.broadcast = new Broadcast(new NodeId(index + 1), random.nextLong(),
+          new Broadcast.Limits(2_000, 1 << 20, 2 * NOTICE_MILLIS),
           this, (to, envelope) -> nodes.get((int) to.value() - 1).receive(index, envelope), now());
       this.delayMillis = random.longs(size, 1, 20).toArray();
       this.arrivalMillis = new long[size];

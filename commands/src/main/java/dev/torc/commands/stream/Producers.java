@@ -12,8 +12,8 @@ import java.util.Optional;
 
 /**
  * What one stream remembers of its idempotent producers, during a command. A message counts until the time in the id of
- * its entry is older than the stream's duration. Each new message and each XTRIM removes some of those that no
- * longer count.
+ * its entry is older than the stream's duration. Each new message and each XTRIM removes some of those that no longer
+ * count.
  */
 final class Producers {
   private static final int REMOVED_AT_ONCE = 16;

@@ -97,7 +97,8 @@ final class PageReader {
   /** A group that was destroyed meanwhile has no consumers and no pending entries. */
   private RespValue ask(Object... words) {
     var reply = server.askOne(head.database(), words);
-    if (Answers.isError(reply, "WRONGTYPE") || Answers.isError(reply, Errors.NO_DOCUMENT) || Answers.isError(reply, "ERR no such key")) {
+    if (Answers.isError(reply, "WRONGTYPE") || Answers.isError(reply, Errors.NO_DOCUMENT)
+        || Answers.isError(reply, "ERR no such key")) {
       throw new Unfit("it was replaced or deleted while it was read");
     }
     return Answers.isError(reply, "NOGROUP") ? RespValue.EMPTY_ARRAY : reply;

@@ -44,7 +44,8 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
     var notifications = new Notifications(shared, clients, new Arrivals(shared, clients.blocked()),
         new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()),
         new BroadcastShell(shared, clients,
-            new Broadcast.Limits(config.request().timeoutMillis(), 2 * memory.commands().limitBytes(), config.gossip().downAfterMillis())),
+            new Broadcast.Limits(config.request().timeoutMillis(), 2 * memory.commands().limitBytes(),
+                config.gossip().downAfterMillis())),
         meters, engine::now);
     return new NodeState(config, shared, engine, memory, clients,
         new NodeSentinel(shared, clients, config.sentinel().names()), backups,
