@@ -88,7 +88,8 @@ class ProtocolTest {
     for (int i = 0; i < 13; i++) {
       socket.read();
     }
-    assertThat(socket.read()).isEqualTo(List.of());
+    assertThat(socket.read())
+        .isEqualTo(List.of(List.of("name", "ReJSON", "ver", 80_800L, "path", "", "args", List.of())));
     assertThat(socket.line()).isEqualTo("_");
     assertThat(socket.line()).isEqualTo("*14");
     for (int i = 0; i < 14; i++) {
