@@ -108,8 +108,9 @@ final class CommitOrder {
 
   /** Takes an announcement that is {@link Verdict#NEW}. */
   void add(Announcement announcement, List<Subscribers.Parcel> parcels, Moment now) {
-    if (arrived.isEmpty() && announcement.links().stream().noneMatch(this::isExpected)) {
-      deliver(announcement.links(), parcels, now);
+    var links = announcement.links();
+    if (arrived.isEmpty() && (links.isEmpty() || links.stream().noneMatch(this::isExpected))) {
+      deliver(links, parcels, now);
       return;
     }
     var held = new Held(announcement, parcels, now.steadyMillis());

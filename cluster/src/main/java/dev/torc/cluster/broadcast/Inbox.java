@@ -72,15 +72,13 @@ final class Inbox {
     expect(part.first(), now);
     var source = sources.get(part.first().stream());
     var counts = new ArrayList<Envelope.Count>();
-    for (; source.next < part.end().index(); source.next++) {
+    for (long end = part.end().index(); source.next < end; source.next++) {
       var announcement = part.announcements().get((int) (source.next - part.first().index()));
       var verdict = order.judge(announcement.links());
       if (verdict == CommitOrder.Verdict.DUPLICATE) {
         continue;
       }
-      var parcels = isDelivered.test(announcement)
-          ? announcement.messages().stream().map(message -> subscribers.address(message, isOwn)).toList()
-          : List.<Subscribers.Parcel>of();
+      var parcels = isDelivered.test(announcement) ? address(announcement, isOwn) : List.<Subscribers.Parcel>of();
       if (verdict == CommitOrder.Verdict.SKIPPED) {
         refuse(announcement, parcels, source, now);
         continue;
@@ -93,6 +91,12 @@ final class Inbox {
       order.add(announcement, parcels, now);
     }
     return counts;
+  }
+
+  private List<Subscribers.Parcel> address(Announcement announcement, boolean isOwn) {
+    var parcels = new ArrayList<Subscribers.Parcel>(announcement.messages().size());
+    announcement.messages().forEach(message -> parcels.add(subscribers.address(message, isOwn)));
+    return parcels;
   }
 
   /** Either its client gets an error, or its receivers are disconnected. */

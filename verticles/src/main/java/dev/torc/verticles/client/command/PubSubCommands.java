@@ -18,11 +18,11 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 
 /**
  * Messages between clients. PUBLISH is answered when all nodes with subscribers have the message.
@@ -96,11 +96,14 @@ public final class PubSubCommands {
       reply.accept(NO_MAJORITY);
       return;
     }
-    var announcement = new Announcement(messages.stream().map(Message::of).toList(), List.of(), !needsMajority);
-    when(broadcast.announce(announcement), reception -> {
-      var counts = IntStream.range(0, messages.size())
-          .mapToObj(i -> OutcomeReplies.receivers(messages.get(i), reception, i, connection.isClusterClient()));
-      whenLoopsKeepUp(needsMajority && !reception.isCertain() ? UNCERTAIN : combined.apply(counts.toList()), reply);
+    var sent = new ArrayList<Message>(messages.size());
+    messages.forEach(publish -> sent.add(Message.of(publish)));
+    when(broadcast.announce(new Announcement(sent, List.of(), !needsMajority)), reception -> {
+      var counts = new ArrayList<RespValue>(messages.size());
+      for (int i = 0; i < messages.size(); i++) {
+        counts.add(OutcomeReplies.receivers(messages.get(i), reception, i, connection.isClusterClient()));
+      }
+      whenLoopsKeepUp(needsMajority && !reception.isCertain() ? UNCERTAIN : combined.apply(counts), reply);
     });
   }
 
