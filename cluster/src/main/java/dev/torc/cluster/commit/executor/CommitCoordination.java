@@ -233,6 +233,10 @@ final class CommitCoordination extends Coordination {
 
   /** Whether a missing vote is worth a short wait. One of a replica that is known to be late or unfit is not. */
   private boolean awaitsVotes(boolean isLate, EventContext context) {
+    if (!votes.done.isEmpty()) {
+      // A majority has committed one of the requests, and refuses this batch.
+      return false;
+    }
     if (!draft.pieces.isEmpty()) {
       // A voter that is passed over needs all pieces again, as hints.
       await(patienceMillis(context) / 2, context);
@@ -383,6 +387,7 @@ final class CommitCoordination extends Coordination {
     delivery.begin(verdict, context);
     if (verdict == Verdict.ABORTED) {
       context.announce(votes.cause());
+      votes.wereSlow = tookMillis(context) > header.patienceMillis() / 2;
       executor.batches.onAborted(draft, votes, context);
       return;
     }
@@ -457,6 +462,7 @@ final class CommitCoordination extends Coordination {
       delivery.end(context);
     } else {
       context.end(this);
+      votes.wereSlow = true;
       executor.batches.onUndecided(draft, votes, context);
     }
   }

@@ -19,6 +19,7 @@ final class Setbacks {
   }
 
   private int failures;
+  private int slowFailures;
   private int differences;
   private Sharing sharing = Sharing.ANY;
   private boolean lackedVotes;
@@ -28,6 +29,11 @@ final class Setbacks {
   /** How many of its batches and fetches have failed. */
   int failures() {
     return failures;
+  }
+
+  /** How many of its batches may have failed for lack of time. */
+  int slowFailures() {
+    return slowFailures;
   }
 
   /** How often its keys have changed before the vote, or while they were read. */
@@ -61,6 +67,7 @@ final class Setbacks {
   /** @param isForOthers whether only the keys of other requests were in the way */
   void onBatchFailed(Votes votes, boolean isForOthers) {
     failures++;
+    slowFailures += votes.wereSlow ? 1 : 0;
     lackedVotes |= votes.conflicts.isEmpty() && votes.done.isEmpty();
     if (!isForOthers) {
       shareLess();

@@ -35,6 +35,8 @@ final class Votes {
   long fenceMillis;
   /** Whether one of the full disks may take a smaller batch. */
   boolean lacksRoom;
+  /** Whether the batch has failed so late that it may have lacked time. */
+  boolean wereSlow;
 
   /** Why a replica has not voted, if that was not for a key. */
   Optional<StoreAnswer.Failed> failure = Optional.empty();

@@ -200,8 +200,8 @@ final class Entries {
     return isLocking(id) ? find(id).open.batch().keys() : List.of();
   }
 
-  /** A client's node has given up the executor of this batch. So its locks only get the time of one usual commit. */
-  void onPassedOver(long id) {
+  /** A client has waited long for this batch. So its locks only get the time of one usual commit. */
+  void hasten(long id) {
     locking.computeIfPresent(id,
         (key, it) -> new Locking(it.header, it.sinceMillis, it.header.patienceMillis() / 3, it.turn));
   }

@@ -70,7 +70,13 @@ public final class Ledger<T> {
   public record Answered<T>(T to, StoreAnswer answer, boolean needsSync) {}
 
   /** A step that waits for the end of these batches. */
-  private record Waiting<T>(Asked<T> asked, List<Long> batches, long untilMillis) {}
+  private record Waiting<T>(Asked<T> asked, List<Long> batches, long sinceMillis, long untilMillis) {
+    /** Whether a third of its time has passed, and more than a usual commit takes. */
+    boolean isLong(Moment now) {
+      return now.steadyMillis() - sinceMillis >= Math.max(BatchHeader.LEAST_PATIENCE_MILLIS,
+          (untilMillis - sinceMillis) / 3);
+    }
+  }
 
   private record Owed<T>(Asked<T> asked, StoreAnswer answer, boolean needsSync) {}
 
@@ -464,7 +470,7 @@ public final class Ledger<T> {
       answer(asked, STILL_LOCKED);
       return;
     }
-    waiting.add(new Waiting<>(asked, batches,
+    waiting.add(new Waiting<>(asked, batches, now.steadyMillis(),
         now.steadyMillis() + (awaitsPieces(asked, batches) ? Math.min(mostMillis, LONG_WAIT_MILLIS) : mostMillis)));
   }
 
@@ -491,6 +497,8 @@ public final class Ledger<T> {
   private StoreAnswer review(BatchStep.Review review, Moment now) {
     locks.dropExpired(now);
     voting.leases().dropExpired(now);
+    waiting.stream().filter(it -> it.isLong(now)).flatMap(it -> it.batches().stream()).filter(id -> !staged.has(id))
+        .forEach(entries::hasten);
     var overdue = entries.locking().stream()
         .filter(it -> it.overdueAtMillis() <= now.steadyMillis() && !staged.isMerging(it.header().id()))
         .map(Entries.Locking::header).toList();

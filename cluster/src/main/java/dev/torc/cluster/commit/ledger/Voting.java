@@ -285,7 +285,7 @@ final class Voting {
       var other = entries.findByRequest(reply.request());
       if (other != null && other.isLocking()) {
         if (isPassedOver(other, batch.header())) {
-          entries.onPassedOver(other.id);
+          entries.hasten(other.id);
         }
         return Optional.of(BatchAnswer.DECIDING);
       }

@@ -448,6 +448,18 @@ class LedgerTest {
     assertThat(overdue()).containsExactly(far.header());
   }
 
+  @Test
+  void aLockIsOverdueSoonerOnceAReadHasWaitedForAThirdOfItsTime() {
+    var slow = copy(batch(writing()), 2, 900);
+    ledger.ask(new BatchStep.Prepare(slow, false));
+    ledger.nowMillis += 100;
+    ledger.answers(new BatchStep.Await(List.of(2L), 900));
+    ledger.nowMillis += 299;
+    assertThat(overdue()).isEmpty();
+    ledger.nowMillis += 1;
+    assertThat(overdue()).containsExactly(slow.header());
+  }
+
   private Batch copy(Batch batch, long id, long patienceMillis) {
     var it = batch.header();
     return new Batch(new BatchHeader(id, it.epoch(), ledger.nowMillis, it.deadlineMillis(), it.keepMillis(),

@@ -70,7 +70,30 @@ class LockDurationTest {
   }
 
   @Test
-  void repeatedFailuresRaiseThePatienceToAtMostTwoTimeouts() {
+  void quickFailuresDoNotRaiseThePatience() {
+    var test = new Schedule().begin(3, false, KEY).withQuickDisks();
+    var patienceMillis = patienceOfBatches(test);
+    claimFor(test, 300);
+
+    assertThat(test.sendAlone(test.replicas(KEY)[0], "INCR " + KEY).reply()).isEqualTo(":1");
+    assertThat(test.count(Effect.Event.BATCH_ABORTED_LOCKED)).isGreaterThan(3);
+    assertThat(patienceMillis.getLast()).isLessThan(2 * BatchHeader.LEAST_PATIENCE_MILLIS);
+  }
+
+  private static List<Long> patienceOfBatches(Schedule test) {
+    var millis = new ArrayList<Long>();
+    test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare it
+        && millis.add(it.batch().header().patienceMillis()));
+    return millis;
+  }
+
+  private static void claimFor(Schedule test, long millis) {
+    var claim = new BatchStep.Claim(1, 1, 1, List.of(Schedule.key(KEY)), millis);
+    test.cluster.nodes().forEach(node -> node.perform(new Effect.Store(0, claim, false)));
+  }
+
+  @Test
+  void slowFailuresRaiseThePatienceToAtMostTwoTimeouts() {
     var test = new Schedule();
     test.timeoutMillis = 1_000;
     test.begin(3, false, KEY);
@@ -81,13 +104,20 @@ class LockDurationTest {
     }
     // A node that has just been slow gives its requests more time.
     test.withQuickDisks().pass(60_000);
-    var patienceMillis = new ArrayList<Long>();
-    test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare it
-        && patienceMillis.add(it.batch().header().patienceMillis()));
-    var claim = new BatchStep.Claim(1, 1, 1, List.of(Schedule.key(KEY)), 300);
-    test.cluster.nodes().forEach(node -> node.perform(new Effect.Store(0, claim, false)));
+    var patienceMillis = patienceOfBatches(test);
+    var sent = test.sendAlone(replicas[0], "INCR " + KEY);
+    // The request begins again at its anchor, and then with more time. The last four failures count.
+    for (int failures = 1; failures <= 8; failures++) {
+      claimFor(test, 300);
+      var abort = test.hold(BatchStep.Accept.class, replicas[0]);
+      abort.awaitOne();
+      test.pass(patienceMillis.getFirst() / 2 + 10);
+      abort.release();
+      long aborted = failures;
+      test.passUntil(() -> test.count(Effect.Event.BATCH_ABORTED_LOCKED) == aborted);
+    }
 
-    assertThat(test.sendAlone(replicas[0], "INCR " + KEY).reply()).isEqualTo(":6");
+    assertThat(sent.reply()).isEqualTo(":6");
     assertThat(patienceMillis.getLast()).isGreaterThan(patienceMillis.getFirst())
         .isLessThanOrEqualTo(2 * test.timeoutMillis);
   }

@@ -92,6 +92,23 @@ class StuckRequestTest {
   }
 
   @Test
+  void noVoteIsAwaitedIfAReplicaHasCommittedTheRequest() {
+    schedule.hold(StoreStep.class, nodes[0], nodes[1]);
+    schedule.hold(StoreStep.class, nodes[1], nodes[0]);
+    schedule.prefer(nodes[0], nodes[0]);
+    schedule.prefer(nodes[1], nodes[1]);
+    long deadlineMillis = schedule.cluster.node(nodes[1]).moment().wallMillis() + schedule.timeoutMillis;
+    var increment = new Request.Once(SimPrograms.request("INCR a"), 7, deadlineMillis, Request.Sending.AGAIN);
+    assertThat(schedule.send(nodes[0], increment).reply()).isEqualTo(":1");
+    schedule.pass(10);
+
+    var again = schedule.send(nodes[1], increment);
+    schedule.pass(50);
+    assertThat(again.isAnswered()).isTrue();
+    assertThat(again.reply()).isEqualTo(":1");
+  }
+
+  @Test
   void noVoteIsAwaitedOverALinkThatHasJustBecomeLong() {
     var merge = schedule.hold(StoreStep.Merge.class, nodes[0], nodes[1]);
     schedule.send(nodes[0], new Request.Write(Schedule.key("a"), Content.of(Bytes.of("5")), false,
