@@ -1,0 +1,277 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
+import dev.torc.cluster.wire.gossip.TopologyCodec;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
+import dev.torc.verticles.backup.StreamHead.SegmentId;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+
+/**
+ * The changes of one cluster at a target, below {@code changes/CLUSTER/}. Each object is compressed, and ends with its
+ * CRC32C. Each method may throw a {@link BackupException}, also for a missing or damaged object.
+ *
+ * <pre>
+ * heads/STREAM                                 {@link StreamHead}. It is overwritten, and names only stored segments
+ * segments/STREAM/HOUR/NUMBER-MILLIS-CHECKSUM  {@link Segment}, by its {@link SegmentId}
+ * topologies/MILLIS-EPOCH                      a topology, which has the users too
+ * policies/MILLIS-CHECKSUM                     all policies
+ * </pre>
+ */
+public final class ChangeArchive {
+  private static final int FORMAT = 1;
+  private static final long HOUR_MILLIS = 3_600_000;
+  private static final Pattern HEAD = Pattern.compile("\\p{XDigit}{16}-\\p{XDigit}{16}");
+  private static final Pattern SEGMENT = Pattern.compile("(\\d{1,18})-(\\d{1,18})-(\\p{XDigit}{8})");
+  private static final Pattern VERSION = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
+
+  /**
+   * @param previous the segment before this one. So a reader notices a missing one
+   * @param closedMillis the stream's closed time, with this segment and the earlier ones
+   */
+  public record Segment(SegmentId previous, long closedMillis, List<Bytes> rows) {}
+
+  /**
+   * A topology, or a table of policies.
+   *
+   * @param sinceMillis when a node first followed it
+   * @param number the epoch of a topology
+   */
+  public record Version(long sinceMillis, long number) {
+    private String name() {
+      return sinceMillis + "-" + number;
+    }
+  }
+
+  private final BackupTarget target;
+  private final String address;
+  private final String heads;
+  private final String segments;
+  private final String topologies;
+  private final String policies;
+
+  /** @param cluster as in {@link BackupManifest#cluster} */
+  public ChangeArchive(BackupArchive archive, String cluster) {
+    if (!cluster.matches("\\w+")) {
+      throw new BackupException("a manifest at " + archive + " names no valid cluster");
+    }
+    this.target = archive.target;
+    this.address = archive.toString();
+    this.heads = "changes/" + cluster + "/heads/";
+    this.segments = "changes/" + cluster + "/segments/";
+    this.topologies = "changes/" + cluster + "/topologies/";
+    this.policies = "changes/" + cluster + "/policies/";
+  }
+
+  // ---- streams
+
+  /** Each head that is damaged goes to the handler. Its stream then covers nothing. */
+  public List<StreamHead> heads(Consumer<BackupException> onDamaged) {
+    var found = new ArrayList<StreamHead>();
+    for (var name : names(heads).stream().filter(HEAD.asMatchPredicate()).toList()) {
+      try {
+        target.read(heads + name).ifPresent(bytes -> found.add(unpack(heads + name, bytes, StreamHead::read)));
+      } catch (BackupException failed) {
+        if (failed.kind() != BackupException.Kind.DAMAGE) {
+          throw failed;
+        }
+        onDamaged.accept(failed);
+      }
+    }
+    return found;
+  }
+
+  public void write(StreamHead head) {
+    target.write(heads + head.name(), pack(head.write(new ByteWriter(128))));
+  }
+
+  /**
+   * Uploads the segment that follows the last one of the head. The head itself is not uploaded.
+   *
+   * @param head with the closed time that these rows complete
+   * @param storedMillis no row was stored later
+   * @return the head with this segment
+   */
+  public StreamHead append(StreamHead head, long storedMillis, List<Bytes> rows) {
+    var out = new ByteWriter(64 + rows.stream().mapToInt(row -> row.size() + 5).sum());
+    var packed = pack(head.last().write(out).i64(head.closedMillis()).all(rows, (row, to) -> to.bytes(row)));
+    var id = new SegmentId(head.last().number() + 1, Math.max(storedMillis, head.last().storedMillis()),
+        endOf(packed));
+    target.write(nameOf(head, id), packed);
+    return head.with(id);
+  }
+
+  /**
+   * Passes the segments in order, one at a time. They have each row that was stored from the first time on, until the
+   * stream's closed time has reached the second time, or until its end. They may have other rows too, and a row twice.
+   */
+  public void read(StreamHead head, long storedFromMillis, long closedUntilMillis, Consumer<Segment> visitor) {
+    if (head.last().number() == 0 || head.last().storedMillis() < storedFromMillis) {
+      return;
+    }
+    Set<SegmentId> passed = new HashSet<>();
+    for (long hour : hours(head.name())) {
+      for (var id : hour < storedFromMillis / HOUR_MILLIS ? List.<SegmentId>of() : segmentsOf(head.name(), hour)) {
+        if (id.storedMillis() < storedFromMillis || id.number() > head.last().number()) {
+          continue;
+        }
+        var segment = segment(head, id);
+        var previous = segment.previous;
+        if (previous.number() > 0 && previous.storedMillis() >= storedFromMillis && !passed.contains(previous)) {
+          throw missing(nameOf(head, previous));
+        }
+        visitor.accept(segment);
+        if (segment.closedMillis >= closedUntilMillis || id.equals(head.last())) {
+          return;
+        }
+        passed.removeIf(earlier -> earlier.number() < id.number() - 1);
+        passed.add(id);
+      }
+    }
+    throw missing(nameOf(head, head.last()));
+  }
+
+  private Segment segment(StreamHead head, SegmentId id) {
+    var name = nameOf(head, id);
+    var bytes = target.read(name).orElseThrow(() -> missing(name));
+    var segment = unpack(name, bytes, in -> new Segment(SegmentId.read(in), in.i64(), in.all(ByteReader::bytes)));
+    if (endOf(bytes) != id.checksum()) {
+      throw damaged(name);
+    }
+    return segment;
+  }
+
+  private List<Long> hours(String stream) {
+    return target.folders(segments + stream + "/").stream().filter(it -> it.matches("\\d{1,18}")).map(Long::valueOf)
+        .sorted().toList();
+  }
+
+  private List<SegmentId> segmentsOf(String stream, long hour) {
+    return names(segments + stream + "/" + hour + "/").stream().map(SEGMENT::matcher).filter(it -> it.matches())
+        .map(it -> new SegmentId(Long.parseLong(it.group(1)), Long.parseLong(it.group(2)),
+            HexFormat.fromHexDigits(it.group(3))))
+        .sorted(Comparator.comparingLong(SegmentId::number).thenComparingLong(SegmentId::storedMillis)).toList();
+  }
+
+  private String nameOf(StreamHead head, SegmentId id) {
+    return segments + head.name() + "/" + id.storedMillis() / HOUR_MILLIS + "/" + id.number() + "-" + id.storedMillis()
+        + "-" + HexFormat.of().toHexDigits(id.checksum());
+  }
+
+  // ---- the history of the cluster
+
+  /** By epoch, each once, with the earliest time that a node has reported. An epoch may be missing. */
+  public List<Version> topologies() {
+    var byEpoch = new TreeMap<Long, Version>();
+    versions(topologies).forEach(it -> byEpoch.putIfAbsent(it.number, it));
+    return List.copyOf(byEpoch.values());
+  }
+
+  public Topology topology(Version version) {
+    return version(topologies, version, TopologyCodec::decodeTopology);
+  }
+
+  public void write(long sinceMillis, Topology topology) {
+    target.write(topologies + new Version(sinceMillis, topology.epoch()).name(),
+        pack(new ByteWriter(TopologyCodec.encode(topology))));
+  }
+
+  /** The last table that was reported up to this time; empty if there is none. */
+  public Optional<PolicyTable> policiesAt(long millis) {
+    return versions(policies).reversed().stream().filter(it -> it.sinceMillis <= millis).findFirst()
+        .map(it -> version(policies, it, PolicyCodec::decode));
+  }
+
+  public void write(long sinceMillis, PolicyTable table) {
+    var packed = pack(new ByteWriter(PolicyCodec.encode(table)));
+    target.write(policies + new Version(sinceMillis, Integer.toUnsignedLong(endOf(packed))).name(), packed);
+  }
+
+  /** By time. */
+  private List<Version> versions(String folder) {
+    return names(folder).stream().map(VERSION::matcher).filter(it -> it.matches())
+        .map(it -> new Version(Long.parseLong(it.group(1)), Long.parseLong(it.group(2))))
+        .sorted(Comparator.comparingLong(Version::sinceMillis).thenComparingLong(Version::number)).toList();
+  }
+
+  private <T> T version(String folder, Version version, Function<byte[], T> decode) {
+    var name = folder + version.name();
+    return unpack(name, target.read(name).orElseThrow(() -> missing(name)),
+        in -> decode.apply(in.raw(in.remaining()).array()));
+  }
+
+  // ---- objects
+
+  private List<String> names(String folder) {
+    return target.list(folder).stream().map(it -> it.name().substring(folder.length())).distinct().sorted().toList();
+  }
+
+  private static byte[] pack(ByteWriter content) {
+    var packed = new ByteArrayOutputStream(64 + content.size() / 4);
+    packed.write(FORMAT);
+    try (var deflater = new Deflater(Deflater.BEST_SPEED);
+        var out = new DeflaterOutputStream(packed, deflater, 16 << 10)) {
+      out.write(content.buffer(), 0, content.size());
+    } catch (IOException impossible) {
+      throw new UncheckedIOException(impossible);
+    }
+    packed.writeBytes(new byte[Integer.BYTES]);
+    var bytes = packed.toByteArray();
+    return ByteBuffer.wrap(bytes).putInt(bytes.length - Integer.BYTES, checksumOf(bytes)).array();
+  }
+
+  private <T> T unpack(String name, byte[] bytes, Function<ByteReader, T> read) {
+    if (bytes.length <= Integer.BYTES || endOf(bytes) != checksumOf(bytes)) {
+      throw damaged(name);
+    } else if (bytes[0] != FORMAT) {
+      throw new BackupException(address + "/" + name + " is of a later release");
+    }
+    try (var in = new InflaterInputStream(new ByteArrayInputStream(bytes, 1, bytes.length - 1 - Integer.BYTES))) {
+      return read.apply(new ByteReader(in.readAllBytes()));
+    } catch (IOException | MalformedException malformed) {
+      throw damaged(name);
+    }
+  }
+
+  private static int checksumOf(byte[] object) {
+    var crc = new CRC32C();
+    crc.update(object, 0, object.length - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+
+  /** The checksum that the object states. */
+  private static int endOf(byte[] object) {
+    return ByteBuffer.wrap(object).getInt(object.length - Integer.BYTES);
+  }
+
+  private BackupException missing(String name) {
+    return BackupException.damage(address + "/" + name + " is missing");
+  }
+
+  private BackupException damaged(String name) {
+    return BackupException.damage(address + "/" + name + " is damaged");
+  }
+}
