@@ -200,6 +200,14 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return deleted;
   }
 
+  /** This record of a key, which also says that these writes of elements are deleted for good. */
+  public StoredRecord deleting(VersionVector past) {
+    return deletedForGood().covers(past)
+        ? this
+        : new StoredRecord(version, siblings.stream().map(it -> it.with(it.content().deleting(past))).toList(),
+            elements);
+  }
+
   /** Whether this is the record of a plain write, and another plain write has deleted further elements or counts. */
   public boolean deletesLessThan(Sibling other) {
     var content = other.content();
