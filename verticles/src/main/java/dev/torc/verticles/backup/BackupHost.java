@@ -17,12 +17,13 @@ import java.util.function.Supplier;
 /**
  * What backups need of their node.
  *
+ * @param skewMillis {@code clock.max-skew}
  * @param time the confirmed one, so that a jump of one clock dates no backup
  * @param commands counts those of clients
  * @param peers sends an order to another node. The result is its answer, or empty after a second without one
  */
-public record BackupHost(BackupSettings settings, Supplier<ClusterView> view, BackupSteps steps, Supplier<Moment> time,
-    LongSupplier commands,
+public record BackupHost(BackupSettings settings, long skewMillis, Supplier<ClusterView> view, BackupSteps steps,
+    Supplier<Moment> time, LongSupplier commands,
     BiFunction<NodeId, Bytes, CompletableFuture<List<Bytes>>> peers) {
   long wallMillis() {
     return time.get().wallMillis();

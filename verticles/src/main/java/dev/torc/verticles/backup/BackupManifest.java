@@ -1,21 +1,26 @@
 package dev.torc.verticles.backup;
 
+import dev.torc.cluster.restore.Coverage;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One complete backup.
  *
  * @param id random. A cluster that restores itself derives the ids of its nodes from it
  * @param cluster its id
+ * @param takenMillis when the backup began
+ * @param copiedMillis when all nodes had taken their copies; 0 in a manifest of version 0.6
+ * @param skewMillis {@code clock.max-skew} of the cluster
  * @param isNamed whether an operator has named it. Then no retention deletes it
  */
-public record BackupManifest(String name, String id, String cluster, long takenMillis, boolean isNamed,
-    List<Copy> copies) {
+public record BackupManifest(String name, String id, String cluster, long takenMillis, long copiedMillis,
+    long skewMillis, boolean isNamed, List<Copy> copies) {
   private static final String FORMAT = "torc-manifest-1";
   private static final long CLOCK_TOLERANCE_MILLIS = 60_000;
 
@@ -46,7 +51,8 @@ public record BackupManifest(String name, String id, String cluster, long takenM
         throw new IllegalArgumentException("its format is " + json.getString("format"));
       }
       return new BackupManifest(name, json.getString("id"), json.getString("cluster"),
-          json.getInstant("taken").toEpochMilli(), json.getBoolean("named"),
+          json.getInstant("taken").toEpochMilli(), json.getInstant("copied", Instant.EPOCH).toEpochMilli(),
+          json.getLong("max_skew_millis", 0L), json.getBoolean("named"),
           json.getJsonArray("copies").stream().map(copy -> Copy.of((JsonObject) copy)).toList());
     } catch (RuntimeException malformed) {
       throw new BackupException("the manifest of the backup " + name + " is damaged, or of a later release", malformed);
@@ -56,7 +62,7 @@ public record BackupManifest(String name, String id, String cluster, long takenM
   byte[] encoded() {
     return JsonObject
         .of("format", FORMAT, "id", id, "cluster", cluster, "taken", Instant.ofEpochMilli(takenMillis).toString(),
-            "named", isNamed,
+            "copied", Instant.ofEpochMilli(copiedMillis).toString(), "max_skew_millis", skewMillis, "named", isNamed,
             "copies", new JsonArray(copies.stream().map(Copy::json).toList()))
         .encodePrettily().getBytes(StandardCharsets.UTF_8);
   }
@@ -71,6 +77,11 @@ public record BackupManifest(String name, String id, String cluster, long takenM
     return "the backup " + name + " is dated "
         + (isAhead(takenMillis, nowMillis) ? "in the future" : "after its upload")
         + ", at " + time() + ", so a clock is or was wrong";
+  }
+
+  /** Empty if no replay can begin from this backup. */
+  Optional<Coverage.Base> base() {
+    return copiedMillis == 0 ? Optional.empty() : Optional.of(new Coverage.Base(name, takenMillis, copiedMillis));
   }
 
   Instant time() {

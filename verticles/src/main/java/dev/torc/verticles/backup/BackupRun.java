@@ -43,6 +43,7 @@ final class BackupRun {
   private final Map<NodeId, Progress> reports = new TreeMap<>();
   private final List<String> lines = new ArrayList<>();
   private final Set<Topology> topologies = new LinkedHashSet<>();
+  private long copiedMillis;
 
   /** @param own passes an order to this node */
   BackupRun(BackupHost host, Function<BackupOrder, CompletableFuture<Progress>> own, String id, String name) {
@@ -65,7 +66,8 @@ final class BackupRun {
       }
       long takenMillis = host.wallMillis();
       var lacks = checkEnough(lead(archive.toString(), lease.name(), lease::renew), "backup");
-      archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, isNamed, copies(lacks)), lease);
+      archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, copiedMillis, host.skewMillis(),
+          isNamed, copies(lacks)), lease);
       completeMillis = takenMillis;
     } finally {
       ask(new BackupOrder(id, name, archive.toString(), "", Step.END, 0, 0, completeMillis),
@@ -107,6 +109,7 @@ final class BackupRun {
       }
       if (isHeld) {
         host.view().get().ring().topology().ifPresent(topologies::add);
+        copiedMillis = host.wallMillis();
       }
       if (round.next(nowMillis()) == step) {
         Thread.sleep(isHeld ? HELD_POLL_MILLIS : POLL_MILLIS);

@@ -199,6 +199,15 @@ public final class ChangeArchive {
         pack(new ByteWriter(TopologyCodec.encode(topology))));
   }
 
+  /** By time. */
+  public List<Version> policies() {
+    return versions(policies);
+  }
+
+  public PolicyTable policies(Version version) {
+    return version(policies, version, PolicyCodec::decode);
+  }
+
   /** The last table that was reported up to this time; empty if there is none. */
   public Optional<PolicyTable> policiesAt(long millis) {
     return versions(policies).reversed().stream().filter(it -> it.sinceMillis <= millis).findFirst()

@@ -47,7 +47,7 @@ class BackupArchiveTest {
 
   private BackupManifest backUp(String name, String cluster, boolean isNamed) throws IOException {
     try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
-      archive.complete(new BackupManifest(name, "id", cluster, ++millis, isNamed, List.of(copy(name))), lease);
+      archive.complete(new BackupManifest(name, "id", cluster, ++millis, 0, 0, isNamed, List.of(copy(name))), lease);
     }
     return archive.named(name);
   }
@@ -102,7 +102,7 @@ class BackupArchiveTest {
   @Test
   void thePiecesOfARunningBackupStayUntilItsLeaseEnds() throws IOException {
     var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD);
-    var manifest = new BackupManifest("late", "id", "c", 1, false, List.of(copy("unfinished")));
+    var manifest = new BackupManifest("late", "id", "c", 1, 0, 0, false, List.of(copy("unfinished")));
     assertThat(archive.sweep(0)).isFalse();
     assertThat(archive.target.list("pieces/" + NODE + "/")).hasSize(2);
 

@@ -68,9 +68,10 @@ class NodeBackupsTest {
     var steadyMillis = new AtomicLong();
     try (var node = start();
         var archive = new BackupArchive(target.toString(), settings);
-        var backups = new NodeBackups(new BackupHost(settings, node.state()::view, node.state().engine().backup(),
-            () -> new Moment(steadyMillis.get(), wallMillis.get()), () -> 0,
-            (peer, order) -> CompletableFuture.completedFuture(List.of())))) {
+        var backups = new NodeBackups(
+            new BackupHost(settings, 5_000, node.state()::view, node.state().engine().backup(),
+                () -> new Moment(steadyMillis.get(), wallMillis.get()), () -> 0,
+                (peer, order) -> CompletableFuture.completedFuture(List.of())))) {
       backups.start();
       steadyMillis.set(1);
       wallMillis.set(dueMillis + MONTH_MILLIS);

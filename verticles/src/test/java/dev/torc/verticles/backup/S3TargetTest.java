@@ -58,7 +58,7 @@ class S3TargetTest {
   private BackupManifest backUp(BackupArchive archive, String name) throws IOException {
     try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
       assertThat(lease.admission()).isPresent();
-      archive.complete(new BackupManifest(name, "id", "c", 1, false,
+      archive.complete(new BackupManifest(name, "id", "c", 1, 0, 0, false,
           List.of(new PieceUpload().upload(files, NODE, "n1", archive, bytes -> {}))), lease);
     }
     return archive.named(name);

@@ -1,0 +1,97 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.restore.Coverage;
+import dev.torc.cluster.restore.Coverage.Dated;
+import dev.torc.cluster.restore.Coverage.Log;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.verticles.backup.ChangeArchive.Version;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What a target says of the changes of one cluster at one time, without the segments. */
+public final class ChangeHistory {
+  private final ChangeArchive archive;
+  private final List<BackupManifest> backups;
+  private final List<StreamHead> heads = new ArrayList<>();
+  private final List<Version> topologies;
+  private final List<Version> policies;
+  private final Coverage coverage;
+
+  /**
+   * @param manifests those of other clusters are ignored
+   * @param onDamage gets each stream that does not count
+   */
+  public ChangeHistory(BackupArchive target, String cluster, List<BackupManifest> manifests,
+      Consumer<BackupException> onDamage) {
+    archive = new ChangeArchive(target, cluster);
+    backups = manifests.stream().filter(it -> it.cluster().equals(cluster) && it.base().isPresent()).toList();
+    // A node uploads a topology before the head that names it.
+    var found = archive.heads(onDamage);
+    topologies = archive.topologies();
+    policies = archive.policies();
+    for (var head : found) {
+      if (!topologies.isEmpty() && head.epoch() <= topologies.getLast().number()) {
+        heads.add(head);
+      } else {
+        onDamage.accept(BackupException.damage(target + " lacks the topology of epoch " + head.epoch()
+            + ", which the stream " + head.name() + " needs"));
+      }
+    }
+    coverage = coverageOf(heads.stream().map(ChangeHistory::log).toList());
+  }
+
+  static Log log(StreamHead head) {
+    return new Log(head.node(), head.beginMillis(), head.closedMillis(), head.hasLeft());
+  }
+
+  /** As the heads state it. A lost segment shows only when it is read. */
+  public Coverage coverage() {
+    return coverage;
+  }
+
+  Coverage coverageOf(List<Log> logs) {
+    return new Coverage(logs,
+        topologies.stream().map(it -> new Dated<>(it.sinceMillis(), () -> archive.topology(it))).toList(),
+        policies.stream().map(it -> new Dated<>(it.sinceMillis(), () -> ReplicaCounts.of(archive.policies(it)).inUse()))
+            .toList(),
+        skewMillis(), backups.stream().flatMap(it -> it.base().stream()).toList());
+  }
+
+  /** The greatest {@code clock.max-skew} of the backups. */
+  long skewMillis() {
+    return backups.stream().mapToLong(BackupManifest::skewMillis).max().orElse(0);
+  }
+
+  /** Those from which a replay can begin. */
+  List<BackupManifest> backups() {
+    return backups;
+  }
+
+  ChangeArchive archive() {
+    return archive;
+  }
+
+  List<StreamHead> heads() {
+    return heads;
+  }
+
+  /** The latest one that a node followed at this time; empty if the history begins later. */
+  List<Topology> topologyAt(long millis) {
+    return topologies.reversed().stream().filter(it -> it.sinceMillis() <= millis).limit(1).map(archive::topology)
+        .toList();
+  }
+
+  /** A node may report a table that lacks the last change, so the changes of all tables count. */
+  PolicyTable policiesAt(PolicyTable ofBackup, long backupMillis, long millis) {
+    var table = ofBackup;
+    for (var version : policies) {
+      if (version.sinceMillis() >= backupMillis && version.sinceMillis() <= millis) {
+        table = archive.policies(version).merge(table.changes());
+      }
+    }
+    return table;
+  }
+}
