@@ -1,6 +1,9 @@
 package dev.torc.cluster.batch;
 
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -16,12 +19,39 @@ import java.util.function.Predicate;
  * @param patienceMillis how old a lock may become before its replica starts a recovery
  * @param places of all keys, each once. The first one is the <em>home</em>, whose replicas are the acceptors of Paxos
  * @param voters the replicas that were not down
+ * @param commitMillis the time of its changes, or {@link #NO_COMMIT_TIME}. From format 7 on
  */
 public record BatchHeader(long id, long epoch, long stampMillis, long deadlineMillis, long keepMillis,
-    long patienceMillis, List<Place> places, List<NodeId> voters) {
+    long patienceMillis, List<Place> places, List<NodeId> voters, long commitMillis) {
+
+  /** Before the executor has chosen one, and while a member has format 6. */
+  public static final long NO_COMMIT_TIME = 0;
 
   /** Of a small batch among quick replicas. */
   public static final long LEAST_PATIENCE_MILLIS = 150;
+
+  public BatchHeader(long id, long epoch, long stampMillis, long deadlineMillis, long keepMillis, long patienceMillis,
+      List<Place> places, List<NodeId> voters) {
+    this(id, epoch, stampMillis, deadlineMillis, keepMillis, patienceMillis, places, voters, NO_COMMIT_TIME);
+  }
+
+  public BatchHeader withCommitTime(long millis) {
+    return new BatchHeader(id, epoch, stampMillis, deadlineMillis, keepMillis, patienceMillis, places, voters, millis);
+  }
+
+  /** The time under which its changes are logged. The stamp keeps a batch without a commit time whole. */
+  public long timeMillis() {
+    return commitMillis == NO_COMMIT_TIME ? stampMillis : commitMillis;
+  }
+
+  /**
+   * The writes of a key as its replicas store them. Their version reaches the commit time, so a batch that reads the
+   * key gets no earlier one.
+   */
+  public StoredRecord committed(StoredRecord writes) {
+    long hlc = Hlc.atMillis(commitMillis);
+    return writes.isEmpty() || writes.version().greatestHlc() >= hlc ? writes : writes.seen(new Dot(Dot.BATCHES, hlc));
+  }
 
   /** The ids of an executor are consecutive. So their upper half tells executors apart, well enough for fairness. */
   public static int executor(long id) {

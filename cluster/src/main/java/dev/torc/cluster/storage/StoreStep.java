@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Counter;
@@ -585,13 +586,20 @@ public sealed interface StoreStep
   /**
    * Merges the writes of a committed batch into a node's own store. A nearly full disk does not refuse it, because the
    * replica has voted for the batch.
+   *
+   * @param commitMillis the time of its {@link Change}
    */
-  record Commit(Key key, StoredRecord incoming) implements Merging {
+  record Commit(Key key, StoredRecord incoming, long commitMillis) implements Merging {
     private static final StoreAnswer MERGED = new StoreAnswer.Merged(Before.NOTHING);
+
+    /** Of a batch with no other key. */
+    public Commit(Key key, StoredRecord incoming) {
+      this(key, incoming, Hlc.millis(incoming.version().greatestHlc()));
+    }
 
     @Override
     public List<StoreStep> pieces() {
-      return StoreStep.pieces(key, incoming, Commit::new);
+      return StoreStep.pieces(key, incoming, (piece, record) -> new Commit(piece, record, commitMillis));
     }
 
     @Override

@@ -47,6 +47,11 @@ public final class HybridClock {
     return now.wallMillis() + maxSkewMillis;
   }
 
+  /** No right clock shows an earlier time. */
+  public long earliestMillis(Moment now) {
+    return now.wallMillis() - maxSkewMillis;
+  }
+
   /** The greatest reading so far, own or folded in. */
   public long last() {
     return last;

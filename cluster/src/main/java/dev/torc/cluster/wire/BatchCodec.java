@@ -35,7 +35,8 @@ import java.util.TreeMap;
  * The binary form of batches, of the steps that commit them, and of their answers. From format 3 on.
  *
  * <pre>
- * header = id (8) epoch stamp deadline keep patience count(lists) list… count { slot (2) N (1) index of the list }… voters
+ * header = id (8) epoch stamp deadline keep patience [0 commit time] places voters     the time from format 7 on
+ * places = count(lists) list… count { slot (2) N (1) index of the list }…
  * batch  = header count { key fingerprint (8) anchor (2) record }… count { request (8) [reply] }…
  * </pre>
  */
@@ -73,6 +74,9 @@ public final class BatchCodec {
   private static final int WATERMARKS = 12;
   /** From format 7 on. */
   private static final int CONFLICTING_WITH_HOLDERS = 13;
+
+  /** In place of the number of a header's lists, which is never 0. */
+  private static final int WITH_COMMIT_TIME = 0;
 
   private static final Verdict[] VERDICTS = Verdict.values();
 
@@ -244,6 +248,9 @@ public final class BatchCodec {
   private static ByteWriter write(BatchHeader header, ByteWriter out) {
     out.i64(header.id()).varint(header.epoch()).varint(header.stampMillis()).varint(header.deadlineMillis())
         .varint(header.keepMillis()).varint(header.patienceMillis());
+    if (header.commitMillis() != BatchHeader.NO_COMMIT_TIME) {
+      out.u8(WITH_COMMIT_TIME).varint(header.commitMillis());
+    }
     return writeNodes(header.voters(), writePlaces(header.places(), out));
   }
 
@@ -264,8 +271,19 @@ public final class BatchCodec {
   }
 
   private static BatchHeader readHeader(ByteReader in) {
-    return new BatchHeader(in.i64(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), readPlaces(in),
-        readNodes(in));
+    long id = in.i64();
+    long epoch = in.varint();
+    long stampMillis = in.varint();
+    long deadlineMillis = in.varint();
+    long keepMillis = in.varint();
+    long patienceMillis = in.varint();
+    long commitMillis = BatchHeader.NO_COMMIT_TIME;
+    if (in.peek() == WITH_COMMIT_TIME) {
+      in.u8();
+      commitMillis = in.varint();
+    }
+    return new BatchHeader(id, epoch, stampMillis, deadlineMillis, keepMillis, patienceMillis, readPlaces(in),
+        readNodes(in), commitMillis);
   }
 
   private static List<Place> readPlaces(ByteReader in) {

@@ -138,7 +138,8 @@ public final class Ledger<T> {
 
   /** Whether a step or a row waits. Then {@link #perform} must be called now and then, also without steps. */
   public boolean isAwaited() {
-    return !waiting.isEmpty() || outcomes.hasStalled() || !staged.isEmpty() || entries.unwritten() > 0;
+    return !waiting.isEmpty() || outcomes.hasStalled() || !staged.isEmpty() || entries.unwritten() > 0
+        || voting.closed().isPaused();
   }
 
   /** Whether batches lock keys, their merges would be little work, and no step waits for them. */
@@ -183,6 +184,7 @@ public final class Ledger<T> {
   public List<Answered<T>> perform(List<Asked<T>> steps, Moment now) {
     boolean hasLeftRows = entries.unwritten() > 0;
     outcomes.retryStalled(now);
+    voting.closed().dropExpired(now);
     for (var asked : steps) {
       if (asked.step() instanceof BatchStep.End end) {
         voting.leases().onEnd(end, entries.lockedKeys(end.id()), now);
@@ -235,6 +237,18 @@ public final class Ledger<T> {
       return DiskRoom.isRefusal(owed.answer) ? owed.answer : failure;
     }
     return DiskRoom.isRefusal(failure) ? new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, failure.reason()) : failure;
+  }
+
+  /**
+   * Closes as much as it may up to this time, and returns the closed time, which never goes back. The store has merged
+   * each committed batch up to it for which this replica has voted yes, and no further one gets a yes.
+   *
+   * <p>
+   * The caller syncs the store and the result before it relies on them. It passes that result to a new ledger before
+   * the rows are {@linkplain #load loaded}, because a lock whose end was not synced would hold the time back.
+   */
+  public long close(long millis) {
+    return voting.closed().close(millis);
   }
 
   /** Answers all steps that wait, because this ledger is replaced. */

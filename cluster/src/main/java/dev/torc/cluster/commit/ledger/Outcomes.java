@@ -99,7 +99,8 @@ final class Outcomes {
         written.add(part);
       }
     }
-    tasks.add(new RecordTask(hasVoted ? RecordTask.Kind.MERGE_VOTED : RecordTask.Kind.MERGE, written,
+    var header = hasVoted ? entries.find(end.id()).open.header() : end.batch().map(Batch::header).orElse(null);
+    tasks.add(new RecordTask(hasVoted ? RecordTask.Kind.MERGE_VOTED : RecordTask.Kind.MERGE, header, written,
         (answers, later) -> onMerged(end, answers, later), reply), now);
   }
 

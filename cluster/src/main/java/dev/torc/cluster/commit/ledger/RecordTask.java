@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
+import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -38,9 +39,17 @@ public final class RecordTask {
   final Consumer<StoreAnswer> reply;
   private final Kind kind;
   private final List<KeyPart> parts;
+  /** Null if the task only reads. */
+  private final BatchHeader header;
 
-  RecordTask(Kind kind, List<KeyPart> parts, Conclusion conclusion, Consumer<StoreAnswer> reply) {
+  /** Reads the fingerprints. */
+  RecordTask(List<KeyPart> parts, Conclusion conclusion, Consumer<StoreAnswer> reply) {
+    this(Kind.LOOK, null, parts, conclusion, reply);
+  }
+
+  RecordTask(Kind kind, BatchHeader header, List<KeyPart> parts, Conclusion conclusion, Consumer<StoreAnswer> reply) {
     this.kind = kind;
+    this.header = header;
     this.parts = parts;
     this.conclusion = conclusion;
     this.reply = reply;
@@ -66,15 +75,22 @@ public final class RecordTask {
   }
 
   public List<StoreStep> steps() {
-    return steps(kind, parts);
+    return kind == Kind.LOOK ? looks(parts) : commits(header, parts);
   }
 
-  static List<StoreStep> steps(Kind kind, List<KeyPart> parts) {
+  static List<StoreStep> looks(List<KeyPart> parts) {
     var steps = new ArrayList<StoreStep>(parts.size());
     for (var part : parts) {
-      steps.add(kind == Kind.LOOK
-          ? StoreStep.Look.atOutline(part.key())
-          : new StoreStep.Commit(part.key(), part.writes()));
+      steps.add(StoreStep.Look.atOutline(part.key()));
+    }
+    return steps;
+  }
+
+  /** @param parts written ones */
+  static List<StoreStep> commits(BatchHeader header, List<KeyPart> parts) {
+    var steps = new ArrayList<StoreStep>(parts.size());
+    for (var part : parts) {
+      steps.add(new StoreStep.Commit(part.key(), header.committed(part.writes()), header.timeMillis()));
     }
     return steps;
   }

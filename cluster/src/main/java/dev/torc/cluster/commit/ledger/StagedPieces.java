@@ -4,7 +4,6 @@ import dev.torc.cluster.batch.HashedKeys;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
@@ -174,8 +173,8 @@ final class StagedPieces {
     var staged = batches.get(id);
     int number = staged.pieces.higherKey(staged.lastMerged);
     var row = store.read(name(id, number));
-    var commits = BatchCodec.readPiece(row.orElse(Bytes.EMPTY)).stream().filter(KeyPart::isWritten)
-        .<StoreStep>map(part -> new StoreStep.Commit(part.key(), part.writes())).toList();
+    var commits = RecordTask.commits(entries.find(id).open.header(),
+        BatchCodec.readPiece(row.orElse(Bytes.EMPTY)).stream().filter(KeyPart::isWritten).toList());
     var failure = row.isEmpty()
         ? Optional.<StoreAnswer>of(UNREADABLE)
         : store.perform(commits).stream().filter(StoreAnswer.Failed.class::isInstance).findFirst();

@@ -42,6 +42,7 @@ final class Voting {
   private static final long NO_BATCH = 0;
   private static final StoreAnswer YES = new BatchAnswer.Yes();
   private static final StoreAnswer UNSTAGED = busy("the replica lacks pieces of the batch, or takes no more");
+  private static final StoreAnswer CLOSED = busy("the batch has arrived after its commit time was closed");
 
   private final LedgerStore store;
   private final KeyLocks locks;
@@ -51,6 +52,7 @@ final class Voting {
   private final RecordTasks tasks;
   private final Forgetting forgetting;
   private final DiskRoom room;
+  private final ClosedTime closed;
   private final KeyAnchors anchors = new KeyAnchors();
   private final Leases leases = new Leases();
   private final Claims claims = new Claims();
@@ -71,6 +73,11 @@ final class Voting {
     this.tasks = tasks;
     this.forgetting = forgetting;
     this.room = new DiskRoom(store, staged);
+    this.closed = new ClosedTime(entries);
+  }
+
+  ClosedTime closed() {
+    return closed;
   }
 
   Set<Long> tested() {
@@ -126,9 +133,7 @@ final class Voting {
     }
     locks.lock(id, batch.keys());
     tested.add(id);
-    tasks
-        .add(new RecordTask(RecordTask.Kind.LOOK, batch.keys(), (seen, later) -> conclude(prepare, pieces, seen, later),
-            reply), now);
+    tasks.add(new RecordTask(batch.keys(), (seen, later) -> conclude(prepare, pieces, seen, later), reply), now);
     tasks.run(now);
   }
 
@@ -197,7 +202,7 @@ final class Voting {
       return objection.orElse(CONFIRMED);
     }
     staged.lock(piece.batch(), parts);
-    var seen = store.perform(RecordTask.steps(RecordTask.Kind.LOOK, parts));
+    var seen = store.perform(RecordTask.looks(parts));
     return difference(parts, seen, piece.isRepeated(), now).or(() -> staged.write(piece, parts)).orElse(CONFIRMED);
   }
 
@@ -212,7 +217,7 @@ final class Voting {
       reply.accept(objection.get());
       return;
     }
-    tasks.add(new RecordTask(RecordTask.Kind.LOOK, check.keys(),
+    tasks.add(new RecordTask(check.keys(),
         (seen, later) -> unfit(check.keys(), check.epoch(), store)
             .or(() -> difference(check.keys(), seen, check.isRepeated(), later)).orElse(YES),
         reply), now);
@@ -238,6 +243,9 @@ final class Voting {
     }
     if (header.stampMillis() <= fence) {
       return Optional.of(new BatchAnswer.Fenced(fence));
+    }
+    if (closed.refuses(batch, now)) {
+      return Optional.of(CLOSED);
     }
     if (store.holdsVotes()) {
       return Optional.of(BatchAnswer.HELD_BACK);
