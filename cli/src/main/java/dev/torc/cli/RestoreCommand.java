@@ -2,11 +2,11 @@ package dev.torc.cli;
 
 import dev.torc.cli.local.Subcommand;
 import dev.torc.cli.remote.TargetOptions;
+import dev.torc.cli.transfer.export.BackupChoice;
 import dev.torc.cli.transfer.export.BackupCopies;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.Restore;
-import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 /** Writes the data directories of a new cluster from the copies of a backup. */
 @Command(name = "restore", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Writes the data directories of a new cluster from the copies of a backup.", footer = {
+    description = "Writes the data directories of a new cluster from a backup, or as they were at a moment.", footer = {
         "",
         "The new cluster may have another number of nodes. Start each node with its directory as --data."})
 final class RestoreCommand extends Subcommand {
@@ -41,9 +41,8 @@ final class RestoreCommand extends Subcommand {
       description = "The directories that torc backup made, one of each node. Or one target of backups.")
   private List<String> sources;
 
-  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST,
-      description = "Which backup of a target (default ${DEFAULT-VALUE}).")
-  private String backup;
+  @Mixin
+  private BackupChoice choice;
 
   @Mixin
   private TargetOptions targets;
@@ -51,9 +50,10 @@ final class RestoreCommand extends Subcommand {
   @Override
   public Integer call() {
     var addresses = addresses();
+    choice.check(sources);
     checkTarget();
-    try (var copies = BackupCopies.of(sources, backup, targets, target.toAbsolutePath().getParent(), out()::println)) {
-      new Restore(copies.directories(), addresses, target, force).run()
+    try (var copies = BackupCopies.of(sources, choice, targets, target.toAbsolutePath().getParent(), out()::println)) {
+      new Restore(copies.directories(), addresses, target, force).run(copies.changes())
           .forEach(node -> out().println(node.directory() + "  for " + node.address().host() + ":"
               + node.address().port() + ", " + node.keys() + " keys"));
       out().println("Move each directory to its machine, as the data directory of the node, and start all nodes.");

@@ -23,11 +23,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -55,6 +57,7 @@ public final class BackupReader implements AutoCloseable {
   }
 
   private final List<Copy> copies = new ArrayList<>();
+  private Optional<SortedChanges> changes = Optional.empty();
 
   /** @param slots which of them lack data of their own */
   private record Copy(Backup backup, Tables tables, SlotBook slots, Set<NodeId> hintOwners) {
@@ -97,6 +100,11 @@ public final class BackupReader implements AutoCloseable {
     return reader;
   }
 
+  /** From now on, {@link #read} and {@link #find} replay these changes too. */
+  public void replay(SortedChanges later) {
+    changes = Optional.of(later);
+  }
+
   /** The values that the nodes stored under the name ({@link RocksEngine#save}). */
   public List<byte[]> metadata(String name) {
     var found = new ArrayList<byte[]>();
@@ -130,7 +138,32 @@ public final class BackupReader implements AutoCloseable {
    * @param isReplica whether the acceptor state of this node counts for the key
    */
   public void read(BiPredicate<NodeId, Key> isReplica, BiConsumer<Key, KeyCopies> visitor) {
-    read(isReplica, visitor, false, List.of(Part.ALL));
+    if (changes.isEmpty()) {
+      read(isReplica, visitor, false, List.of(Part.ALL));
+      return;
+    }
+    try (var changed = changes.get().new Cursor()) {
+      read(isReplica, (key, found) -> {
+        var disk = DiskKey.of(key);
+        passNewKeys(changed, next -> Arrays.compareUnsigned(next, disk) < 0, visitor);
+        if (Arrays.equals(changed.key(), disk)) {
+          changed.replay(key, found);
+        }
+        visitor.accept(key, found);
+      }, false, List.of(Part.ALL));
+      passNewKeys(changed, _ -> true, visitor);
+    }
+  }
+
+  /** Passes the next keys that only the changes have. */
+  private static void passNewKeys(SortedChanges.Cursor changed, Predicate<byte[]> isDue,
+      BiConsumer<Key, KeyCopies> visitor) {
+    while (changed.key() != null && isDue.test(changed.key())) {
+      var key = DiskKey.parse(changed.key(), 0);
+      var found = new KeyCopies();
+      changed.replay(key, found);
+      visitor.accept(key, found);
+    }
   }
 
   /** As {@link #read}, but all keys and elements of a slot follow each other. No acceptor state counts. */
@@ -191,6 +224,7 @@ public final class BackupReader implements AutoCloseable {
         throw unreadable(copy.backup, damaged);
       }
     }
+    changes.ifPresent(it -> it.replay(key, found));
     return found;
   }
 

@@ -16,6 +16,7 @@ import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.backup.BackupDownload;
 import dev.torc.verticles.backup.BackupException;
 import dev.torc.verticles.backup.BackupManifest;
+import dev.torc.verticles.backup.RestorePoint;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.security.ClusterKey;
@@ -29,8 +30,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Fills the empty data directory of a founder from {@code backup.restore}, when {@link Start} says so. All founders
@@ -39,13 +42,35 @@ import org.slf4j.LoggerFactory;
  */
 final class OwnRestore {
   private static final Logger LOG = LoggerFactory.getLogger(OwnRestore.class);
+  private static final String WARNING = "Warning: ";
 
   private final NodeConfig config;
   private final Path scratch;
   /** Holds the files that are not moved to the data directory yet. From its creation on, the restore is decided. */
   private final Path decided;
-  private BackupManifest manifest;
+  private Source source;
   private Restore.Restored prepared;
+
+  /** @param point empty for the state of the backup itself */
+  private record Source(BackupManifest manifest, Optional<RestorePoint> point) {
+    private static Source of(BackupManifest manifest) {
+      return new Source(manifest, Optional.empty());
+    }
+
+    private static Source of(RestorePoint point) {
+      return new Source(point.backup(), Optional.of(point));
+    }
+
+    /** Founders that would restore different moments derive different clusters, and so wait for each other. */
+    private String id() {
+      return manifest.id() + point.map(it -> " at " + it.atMillis()).orElse("");
+    }
+
+    @Override
+    public String toString() {
+      return point.map(RestorePoint::toString).orElse("the backup " + manifest);
+    }
+  }
 
   private interface Step<T> {
     T run() throws IOException;
@@ -70,18 +95,35 @@ final class OwnRestore {
       throw new StartException("torc.backup.restore needs all " + config.cluster().expect()
           + " founders in torc.cluster.seeds, and this node as " + host() + ":" + config.client().port());
     }
-    manifest = perform(() -> {
+    var found = perform(() -> {
       try (var archive = archive()) {
         return wanted.cluster() == 0
-            ? archive.named(config.backup().restore())
-            : archive.first(it -> clusterOf(it, nonceOf(it, wanted)) == wanted.cluster()).orElse(null);
+            ? Optional.of(configured(archive))
+            : first(archive, it -> clusterOf(it, nonceOf(it, wanted)) == wanted.cluster());
       }
     });
-    return Optional.ofNullable(manifest).map(it -> new RestoreId(Long.hashCode(clusterOf(it, 0)), nonceOf(it, wanted)));
+    source = found.orElse(null);
+    return found.map(it -> new RestoreId(Long.hashCode(clusterOf(it, 0)), nonceOf(it, wanted)));
+  }
+
+  private Source configured(BackupArchive archive) {
+    return config.backup().restoreTime()
+        .map(time -> Source.of(RestorePoint.choose(archive, time, BackupArchive.LATEST, OwnRestore::log)))
+        .orElseGet(() -> Source.of(archive.named(config.backup().restore())));
+  }
+
+  private Optional<Source> first(BackupArchive archive, Predicate<Source> fits) {
+    return config.backup().restoreTime()
+        .map(time -> RestorePoint.all(archive, time).stream().map(Source::of).filter(fits).findFirst())
+        .orElseGet(() -> archive.first(it -> fits.test(Source.of(it))).map(Source::of));
+  }
+
+  private static void log(String note) {
+    LOG.atLevel(note.startsWith(WARNING) ? Level.WARN : Level.INFO).log(note.replace(WARNING, ""));
   }
 
   /** The nonce of the wanted cluster, if it was restored from this backup. */
-  private int nonceOf(BackupManifest backup, StartEffect.ChooseBackup wanted) {
+  private int nonceOf(Source backup, StartEffect.ChooseBackup wanted) {
     int place = founders().stream().map(this::isSelf).toList().indexOf(true);
     long withoutNonce = Restore.founders(founders(), secret(backup), 0).get(place).id().value();
     return wanted.self().map(id -> (int) (id.value() ^ withoutNonce)).orElse(0);
@@ -92,10 +134,13 @@ final class OwnRestore {
     prepared = perform(() -> {
       DirectoryTree.delete(scratch.resolve("nodes"));
       try (var archive = archive()) {
-        LOG.info("restoring the backup {} from {}, {} bytes", manifest, archive, manifest.bytes());
-        try (var download = BackupDownload.of(archive, manifest, scratch, LOG::warn)) {
-          return new Restore(download.copies(), founders(), scratch.resolve("nodes"), false, secret(manifest), nonce,
-              this::isSelf).run().getFirst();
+        LOG.info("restoring {} from {}, {} bytes", source, archive, source.manifest.bytes());
+        try (var download = BackupDownload.of(archive, source.manifest, scratch, LOG::warn)) {
+          if (source.point.isPresent()) {
+            download.addChanges(archive, source.point.get(), OwnRestore::log);
+          }
+          return new Restore(download.copies(), founders(), scratch.resolve("nodes"), false, secret(source), nonce,
+              this::isSelf).run(download.changes()).getFirst();
         }
       }
     });
@@ -118,7 +163,7 @@ final class OwnRestore {
       return decided;
     });
     goOn();
-    LOG.info("restored {} keys of the backup {}", prepared.keys(), manifest);
+    LOG.info("restored {} keys of {}", prepared.keys(), source);
   }
 
   /** Completes a restore that is decided. A member deletes what a restore has left. */
@@ -158,8 +203,8 @@ final class OwnRestore {
     try {
       return step.run();
     } catch (IOException | BackupException | EngineException failed) {
-      throw new StartException(
-          "the backup " + config.backup().restore() + " cannot be restored: " + failed.getMessage(), failed);
+      throw new StartException((config.backup().restoreTime().isPresent() ? "torc.backup.restore = " : "the backup ")
+          + config.backup().restore() + " cannot be restored: " + failed.getMessage(), failed);
     }
   }
 
@@ -167,11 +212,11 @@ final class OwnRestore {
     return new BackupArchive(config.backup().target(), config.backup()).retrying(LOG::warn);
   }
 
-  private long clusterOf(BackupManifest backup, int nonce) {
+  private long clusterOf(Source backup, int nonce) {
     return Founding.digest(Restore.founders(founders(), secret(backup), nonce));
   }
 
-  private String secret(BackupManifest backup) {
+  private String secret(Source backup) {
     return backup.id() + founders().stream().map(it -> it.host() + ":" + it.port()).toList();
   }
 

@@ -29,6 +29,7 @@ import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.backup.BackupArchive;
+import dev.torc.verticles.backup.ChangeDownload;
 import dev.torc.verticles.backup.NewNode;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.security.ClusterKey;
@@ -107,6 +108,11 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
    * @throws dev.torc.engine.config.EngineException if a copy is not complete or damaged
    */
   public List<Restored> run() {
+    return run(Optional.empty());
+  }
+
+  /** @param changes bring the keys, the users and the policies of the backup to a later moment */
+  public List<Restored> run(Optional<ChangeDownload> changes) {
     var backups = copies.stream().map(Backup::in).toList();
     checkCopies(backups);
     try (var reader = BackupReader.open(backups, MEMORY_BYTES)) {
@@ -123,7 +129,13 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
       var policies = reader.policies().stream().map(PolicyCodec::decode).reduce(PolicyTable.EMPTY, PolicyTable::merge);
       var former = new FormerCluster(topologies, ReplicaCounts.of(policies));
       checkCoverage(former.slotsInDoubt(reader::hasAll));
-      return write(reader, former, policies);
+      changes.ifPresent(it -> reader.replay(it.changes()));
+      var last = Stream.concat(topologies.stream(), changes.flatMap(ChangeDownload::topology).stream())
+          .max(Comparator.comparing(Topology::epoch)).orElseThrow();
+      var restored = write(reader, former,
+          plan(reader, last, changes.map(it -> it.policies(policies)).orElse(policies)));
+      changes.ifPresent(ChangeDownload::onMerged);
+      return restored;
     } catch (IOException failed) {
       throw new StartException(target + " cannot be written: " + failed, failed);
     }
@@ -149,13 +161,12 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     }
   }
 
-  private List<Restored> write(BackupReader reader, FormerCluster former, PolicyTable policies) throws IOException {
+  private List<Restored> write(BackupReader reader, FormerCluster former, Plan plan) throws IOException {
     var unfinished = target.resolve(UNFINISHED);
     var lock = takeTarget(unfinished);
     var made = new ArrayList<NewNode>();
     try {
       try {
-        var plan = plan(reader, former, policies);
         for (var member : plan.members.stream().filter(it -> isWritten.test(addressOf(it))).toList()) {
           NodeIdentity.ofDirectory(unfinished.resolve(member.name()), member.id()::value);
           made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size(), plan.counts,
@@ -229,8 +240,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     return Files.isDirectory(node) && NodeIdentity.intactIn(node).filter(it -> it.generation() == 0).isPresent();
   }
 
-  private Plan plan(BackupReader reader, FormerCluster former, PolicyTable policies) {
-    var old = former.topologies().stream().max(Comparator.comparing(Topology::epoch)).orElseThrow();
+  private Plan plan(BackupReader reader, Topology old, PolicyTable policies) {
     var members = Founding.formed(founders(nodes, secret, nonce), old.terms().replicas());
     var ring = Ring.of(members.stream().map(Member::ringMember).toList(), old.terms().replicas());
     var first = Topology.first(ring);
@@ -243,7 +253,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
             .map(ConfiguredPlace::replicas).toList());
     return new Plan(members, ring, users.equals(UserTable.OPEN) ? first : first.withUsers(users),
         PolicyLayers.restored(policies),
-        former.counts(), place, layout);
+        ReplicaCounts.of(policies), place, layout);
   }
 
   private static void fill(BackupReader reader, FormerCluster former, Plan plan, List<NewNode> made) {

@@ -9,6 +9,7 @@ import dev.torc.cli.transfer.context.ImportContext;
 import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.cli.transfer.context.KeySelection;
 import dev.torc.cli.transfer.context.TransferReport;
+import dev.torc.cli.transfer.export.BackupChoice;
 import dev.torc.cli.transfer.export.BackupCopies;
 import dev.torc.cli.transfer.export.BackupNode;
 import dev.torc.cli.transfer.export.UnpackedBackup;
@@ -17,7 +18,6 @@ import dev.torc.cli.transfer.source.FileSource;
 import dev.torc.cli.transfer.source.KeySource;
 import dev.torc.cli.transfer.source.RedisSource;
 import dev.torc.cli.transfer.source.SourceFiles;
-import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.TransferException;
 import java.io.IOException;
@@ -93,9 +93,8 @@ public final class ImportCommand extends Subcommand {
   @Mixin
   private AskedNode node;
 
-  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST,
-      description = "Which backup of a target (default ${DEFAULT-VALUE}).")
-  private String backup;
+  @Mixin
+  private BackupChoice choice;
 
   @Mixin
   private TargetOptions targets;
@@ -116,6 +115,7 @@ public final class ImportCommand extends Subcommand {
     if ((follows || finishes) && (server.isEmpty() || scans)) {
       throw ConfigException.line("--follow and --finish need a server as SOURCE, and no --scan");
     }
+    choice.check(List.of(source));
     var selection = selection();
     try (var report = new TransferReport(out(), err())) {
       if (BackupCopies.areIn(source)) {
@@ -142,7 +142,7 @@ public final class ImportCommand extends Subcommand {
   }
 
   private void ofBackup(KeySelection selection, TransferReport report) {
-    var name = source + (backup.equals(BackupArchive.LATEST) ? "" : " --backup " + backup);
+    var name = source + choice.options();
     try (var cluster = ClusterAccess.of(node)) {
       if (isDryRun || verifies) {
         checkBackup(new UnpackedBackup(name, state.toAbsolutePath().resolveSibling("import-" + UUID.randomUUID())),
@@ -174,8 +174,8 @@ public final class ImportCommand extends Subcommand {
   private void unpack(UnpackedBackup to, KeySelection selection, TransferReport report) {
     ImportState.deleteExceptDownload(to.directory());
     var scratch = to.directory();
-    try (var copies = BackupCopies.of(List.of(source), backup, targets, scratch, line -> report.say("%s", line));
-        var restored = BackupNode.start(copies.directories(), scratch, starter, report)) {
+    try (var copies = BackupCopies.of(List.of(source), choice, targets, scratch, line -> report.say("%s", line));
+        var restored = BackupNode.start(copies, scratch, starter, report)) {
       restored.export(to, selection, report);
     } catch (IOException | UncheckedIOException failed) {
       throw new TransferException("the backup cannot be unpacked in " + scratch + ": " + failed, failed);

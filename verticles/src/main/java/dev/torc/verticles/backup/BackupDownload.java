@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -24,6 +25,7 @@ public final class BackupDownload implements AutoCloseable {
   private final Path directory;
   private final DirectoryLock lock;
   private List<Path> copies = List.of();
+  private Optional<ChangeDownload> changes = Optional.empty();
 
   private BackupDownload(Path directory) {
     this.directory = directory;
@@ -43,6 +45,20 @@ public final class BackupDownload implements AutoCloseable {
         download.lock.close();
       } else {
         download.close();
+      }
+      throw failed;
+    }
+  }
+
+  /** Downloads the changes from this backup to the moment. A failure closes this download. */
+  public void addChanges(BackupArchive archive, RestorePoint point, Consumer<String> notes) throws IOException {
+    try {
+      changes = Optional.of(ChangeDownload.of(archive, point, directory.resolve("changes"), notes));
+    } catch (IOException | RuntimeException failed) {
+      if (failed instanceof BackupException it && it.kind() == BackupException.Kind.OUTAGE) {
+        lock.close();
+      } else {
+        close();
       }
       throw failed;
     }
@@ -85,9 +101,15 @@ public final class BackupDownload implements AutoCloseable {
     return copies;
   }
 
+  public Optional<ChangeDownload> changes() {
+    return changes;
+  }
+
   @Override
   public void close() throws IOException {
     try {
+      changes.ifPresent(ChangeDownload::close);
+      changes = Optional.empty();
       DirectoryTree.delete(directory);
     } finally {
       lock.close();

@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Gatherers;
 import java.util.zip.CRC32C;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -44,6 +45,7 @@ import java.util.zip.InflaterInputStream;
 public final class ChangeArchive {
   private static final int FORMAT = 1;
   private static final long HOUR_MILLIS = 3_600_000;
+  private static final int READS_AT_ONCE = 6;
   private static final Pattern HEAD = Pattern.compile("\\p{XDigit}{16}-\\p{XDigit}{16}");
   private static final Pattern SEGMENT = Pattern.compile("(\\d{1,18})-(\\d{1,18})-(\\p{XDigit}{8})");
   private static final Pattern VERSION = Pattern.compile("(\\d{1,18})-(\\d{1,18})");
@@ -53,6 +55,15 @@ public final class ChangeArchive {
    * @param closedMillis the stream's closed time, with this segment and the earlier ones
    */
   public record Segment(SegmentId previous, long closedMillis, List<Bytes> rows) {}
+
+  /**
+   * Segments in a row that cannot be read.
+   *
+   * @param why names the last of them
+   * @param closedMillis the closed time before them; 0 if it is not known
+   * @param storedMillis none of their rows was stored later
+   */
+  public record Loss(String why, long closedMillis, long storedMillis) {}
 
   /**
    * A topology, or a table of policies.
@@ -127,41 +138,76 @@ public final class ChangeArchive {
   /**
    * Passes the segments in order, one at a time. They have each row that was stored from the first time on, until the
    * stream's closed time has reached the second time, or until its end. They may have other rows too, and a row twice.
+   *
+   * @return the segments among these that are missing or damaged
    */
-  public void read(StreamHead head, long storedFromMillis, long closedUntilMillis, Consumer<Segment> visitor) {
-    if (head.last().number() == 0 || head.last().storedMillis() < storedFromMillis) {
-      return;
+  public List<Loss> read(StreamHead head, long storedFromMillis, long closedUntilMillis, Consumer<Segment> visitor) {
+    var reading = new Reading(head, storedFromMillis, closedUntilMillis, visitor);
+    if (!reading.isWanted(head.last())) {
+      return List.of();
     }
-    Set<SegmentId> passed = new HashSet<>();
     for (long hour : hours(head.name())) {
-      for (var id : hour < storedFromMillis / HOUR_MILLIS ? List.<SegmentId>of() : segmentsOf(head.name(), hour)) {
-        if (id.storedMillis() < storedFromMillis || id.number() > head.last().number()) {
-          continue;
+      var ids = hour < storedFromMillis / HOUR_MILLIS ? List.<SegmentId>of() : segmentsOf(head.name(), hour);
+      for (var some : ids.stream().filter(reading::isWanted).gather(Gatherers.windowFixed(READS_AT_ONCE)).toList()) {
+        var objects = some.stream().gather(Gatherers.mapConcurrent(READS_AT_ONCE, id -> target.read(nameOf(head, id))))
+            .toList();
+        for (int i = 0; i < some.size(); i++) {
+          if (!reading.goesOnAfter(some.get(i), objects.get(i))) {
+            return reading.losses;
+          }
         }
-        var segment = segment(head, id);
-        var previous = segment.previous;
-        if (previous.number() > 0 && previous.storedMillis() >= storedFromMillis && !passed.contains(previous)) {
-          throw missing(nameOf(head, previous));
-        }
-        visitor.accept(segment);
-        if (segment.closedMillis >= closedUntilMillis || id.equals(head.last())) {
-          return;
-        }
-        passed.removeIf(earlier -> earlier.number() < id.number() - 1);
-        passed.add(id);
       }
     }
-    throw missing(nameOf(head, head.last()));
+    reading.onLost(head.last());
+    return reading.losses;
   }
 
-  private Segment segment(StreamHead head, SegmentId id) {
-    var name = nameOf(head, id);
-    var bytes = target.read(name).orElseThrow(() -> missing(name));
-    var segment = unpack(name, bytes, in -> new Segment(SegmentId.read(in), in.i64(), in.all(ByteReader::bytes)));
-    if (endOf(bytes) != id.checksum()) {
-      throw damaged(name);
+  /** Follows the chain of one stream's segments. An object outside of the chain is of a repeated upload. */
+  private final class Reading {
+    private final StreamHead head;
+    private final long storedFromMillis;
+    private final long closedUntilMillis;
+    private final Consumer<Segment> visitor;
+    private final List<Loss> losses = new ArrayList<>();
+    private final Set<SegmentId> passed = new HashSet<>();
+    private final Set<SegmentId> damaged = new HashSet<>();
+    private long closedMillis;
+
+    private Reading(StreamHead head, long storedFromMillis, long closedUntilMillis, Consumer<Segment> visitor) {
+      this.head = head;
+      this.storedFromMillis = storedFromMillis;
+      this.closedUntilMillis = closedUntilMillis;
+      this.visitor = visitor;
     }
-    return segment;
+
+    private boolean isWanted(SegmentId id) {
+      return id.number() > 0 && id.number() <= head.last().number() && id.storedMillis() >= storedFromMillis;
+    }
+
+    private boolean goesOnAfter(SegmentId id, Optional<byte[]> object) {
+      if (object.isEmpty()) {
+        return true;
+      } else if (!isIntact(object.get()) || endOf(object.get()) != id.checksum()) {
+        damaged.add(id);
+        return true;
+      }
+      var segment = unpack(nameOf(head, id), object.get(),
+          in -> new Segment(SegmentId.read(in), in.i64(), in.all(ByteReader::bytes)));
+      if (isWanted(segment.previous) && !passed.contains(segment.previous)) {
+        onLost(segment.previous);
+      }
+      visitor.accept(segment);
+      closedMillis = Math.max(closedMillis, segment.closedMillis);
+      passed.removeIf(earlier -> earlier.number() < id.number() - 1);
+      passed.add(id);
+      return closedMillis < closedUntilMillis && !id.equals(head.last());
+    }
+
+    private void onLost(SegmentId id) {
+      var name = nameOf(head, id);
+      losses.add(new Loss((damaged.contains(id) ? damaged(name) : missing(name)).getMessage(), closedMillis,
+          id.storedMillis()));
+    }
   }
 
   private List<Long> hours(String stream) {
@@ -253,7 +299,7 @@ public final class ChangeArchive {
   }
 
   private <T> T unpack(String name, byte[] bytes, Function<ByteReader, T> read) {
-    if (bytes.length <= Integer.BYTES || endOf(bytes) != checksumOf(bytes)) {
+    if (!isIntact(bytes)) {
       throw damaged(name);
     } else if (bytes[0] != FORMAT) {
       throw new BackupException(address + "/" + name + " is of a later release");
@@ -263,6 +309,10 @@ public final class ChangeArchive {
     } catch (IOException | MalformedException malformed) {
       throw damaged(name);
     }
+  }
+
+  private static boolean isIntact(byte[] object) {
+    return object.length > Integer.BYTES && endOf(object) == checksumOf(object);
   }
 
   private static int checksumOf(byte[] object) {

@@ -6,13 +6,16 @@ import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.Coverage.Dated;
 import dev.torc.cluster.restore.Coverage.Log;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.verticles.backup.ChangeArchive.Loss;
 import dev.torc.verticles.backup.ChangeArchive.Version;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** What a target says of the changes of one cluster at one time, without the segments. */
 public final class ChangeHistory {
+  private final String cluster;
   private final ChangeArchive archive;
   private final List<BackupManifest> backups;
   private final List<StreamHead> heads = new ArrayList<>();
@@ -26,6 +29,7 @@ public final class ChangeHistory {
    */
   public ChangeHistory(BackupArchive target, String cluster, List<BackupManifest> manifests,
       Consumer<BackupException> onDamage) {
+    this.cluster = cluster;
     archive = new ChangeArchive(target, cluster);
     backups = manifests.stream().filter(it -> it.cluster().equals(cluster) && it.base().isPresent()).toList();
     // A node uploads a topology before the head that names it.
@@ -43,8 +47,25 @@ public final class ChangeHistory {
     coverage = coverageOf(heads.stream().map(ChangeHistory::log).toList());
   }
 
-  static Log log(StreamHead head) {
+  /** @param manifests the newest first, as are the results */
+  public static List<ChangeHistory> ofEachCluster(BackupArchive target, List<BackupManifest> manifests,
+      Consumer<BackupException> onDamage) {
+    return manifests.stream().map(BackupManifest::cluster).distinct()
+        .map(cluster -> new ChangeHistory(target, cluster, manifests, onDamage)).toList();
+  }
+
+  private static Log log(StreamHead head) {
     return new Log(head.node(), head.beginMillis(), head.closedMillis(), head.hasLeft());
+  }
+
+  public String cluster() {
+    return cluster;
+  }
+
+  /** Reads the segments that a replay from this backup would read, and returns those that are lost. */
+  public List<Loss> verify(BackupManifest backup, long untilMillis) {
+    long fromMillis = new RestorePoint(backup, untilMillis).replay(skewMillis()).storedFromMillis();
+    return heads.stream().flatMap(head -> archive.read(head, fromMillis, untilMillis, _ -> {}).stream()).toList();
   }
 
   /** As the heads state it. A lost segment shows only when it is read. */
@@ -79,19 +100,16 @@ public final class ChangeHistory {
   }
 
   /** The latest one that a node followed at this time; empty if the history begins later. */
-  List<Topology> topologyAt(long millis) {
-    return topologies.reversed().stream().filter(it -> it.sinceMillis() <= millis).limit(1).map(archive::topology)
-        .toList();
+  Optional<Topology> topologyAt(long millis) {
+    return topologies.reversed().stream().filter(it -> it.sinceMillis() <= millis).findFirst().map(archive::topology);
   }
 
-  /** A node may report a table that lacks the last change, so the changes of all tables count. */
-  PolicyTable policiesAt(PolicyTable ofBackup, long backupMillis, long millis) {
-    var table = ofBackup;
-    for (var version : policies) {
-      if (version.sinceMillis() >= backupMillis && version.sinceMillis() <= millis) {
-        table = archive.policies(version).merge(table.changes());
-      }
-    }
-    return table;
+  /**
+   * The policies at the second time; empty if no node has reported any since the first. A node may report a table that
+   * lacks the last change, so the changes of all tables count.
+   */
+  Optional<PolicyTable> policiesBetween(long fromMillis, long toMillis) {
+    return policies.stream().filter(it -> it.sinceMillis() >= fromMillis && it.sinceMillis() <= toMillis)
+        .map(archive::policies).reduce((earlier, later) -> later.merge(earlier.changes()));
   }
 }

@@ -4,18 +4,25 @@ import dev.torc.cluster.restore.BackupSchedule;
 import dev.torc.protocol.command.parse.server.BackupParsing;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.time.SystemClock;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
 
 /**
  * Backups at a target.
  *
  * @param target empty for none
- * @param restore the backup from which a new node begins; empty for none
+ * @param restore the backup or the moment from which a new node begins; empty for none
  */
 public record BackupSettings(String target, BackupSchedule schedule, int keep, long maxBytesPerSecond, String restore,
     S3 s3) {
   public static final String TARGETS = "s3://BUCKET, s3://BUCKET/PREFIX, or the whole path of a mounted directory";
 
   private static final String GROUP = "torc.backup.";
+  private static final String RESTORES = "latest, the name of a backup, a time such as \"2027-01-08T14:30:00Z\", or"
+      + " \"latest moment\", with a torc.backup.target";
 
   /** Each text may be empty. {@link #toString} omits the credentials. */
   public record S3(String endpoint, String region, String accessKey, String secret) {
@@ -28,10 +35,10 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
   public BackupSettings {
     Allowed.count(GROUP + "keep", keep, 1, 10_000);
     Allowed.bytes(GROUP + "max-rate", maxBytesPerSecond, 64 << 10, 10L << 30);
-    if (!restore.isEmpty() && (target.isEmpty() || !BackupParsing.isName(restore))) {
-      throw new ConfigException(GROUP + "restore", restore,
-          "latest or the name of a backup, with a torc.backup.target");
+    if (!restore.isEmpty() && target.isEmpty()) {
+      throw new ConfigException(GROUP + "restore", restore, RESTORES);
     }
+    timeOf(restore);
     if (s3.accessKey.isEmpty() != s3.secret.isEmpty()) {
       throw ConfigException.line("torc.backup.access-key and torc.backup.secret must be set together");
     }
@@ -51,6 +58,25 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
             text(settings, "endpoint", "|https?://[\\w.:\\[\\]/-]+", "a URL with http or https, without credentials"),
             text(settings, "region", "[\\w-]*", "empty, or a name such as eu-central-1"),
             settings.text(GROUP + "access-key").strip(), settings.text(GROUP + "secret").strip()));
+  }
+
+  /** Empty unless {@link #restore} names a moment. */
+  public Optional<RestoreTime> restoreTime() {
+    return timeOf(restore);
+  }
+
+  /** The founders start at different times, and the setting may stay. So its meaning must not depend on the start. */
+  private static Optional<RestoreTime> timeOf(String restore) {
+    if (restore.isEmpty() || BackupParsing.isName(restore)) {
+      return Optional.empty();
+    }
+    var now = Instant.ofEpochMilli(SystemClock.wallMillis()).truncatedTo(ChronoUnit.SECONDS);
+    var time = RestoreTime.parse(GROUP + "restore", restore, now.atZone(ZoneId.systemDefault()), RESTORES);
+    if (time.dependsOnNow()) {
+      throw ConfigException.line(GROUP + "restore = " + restore + " would mean another moment at each start of a node."
+          + " Write the date too. At present it means " + Instant.ofEpochMilli(time.millis().getAsLong()));
+    }
+    return Optional.of(time);
   }
 
   /** Without a slash at its end. */

@@ -1,7 +1,6 @@
 package dev.torc.verticles.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
@@ -72,7 +71,8 @@ class ChangeArchiveTest {
   void aMissingSegmentIsNoticed(int number) throws IOException {
     var lost = segment(number);
     Files.delete(lost);
-    assertThatThrownBy(() -> rows(2 * HOUR, 4 * HOUR)).hasMessage(lost + " is missing");
+    assertThat(archive.read(head, 2 * HOUR, 4 * HOUR, _ -> {}))
+        .containsExactly(new ChangeArchive.Loss(lost + " is missing", (number - 2) * HOUR, number * HOUR));
   }
 
   @Test
@@ -80,7 +80,9 @@ class ChangeArchiveTest {
     var bytes = Files.readAllBytes(segment(3));
     bytes[5] ^= 1;
     Files.write(segment(3), bytes);
-    assertThatThrownBy(() -> rows(0, 4 * HOUR)).hasMessage(segment(3) + " is damaged");
+    assertThat(archive.read(head, 0, 4 * HOUR, _ -> {}))
+        .containsExactly(new ChangeArchive.Loss(segment(3) + " is damaged", HOUR, 3 * HOUR));
+    assertThat(rows(0, 4 * HOUR)).containsExactly("1", "2", "4", "5");
   }
 
   @Test

@@ -4,6 +4,8 @@ import dev.torc.cli.remote.TargetOptions;
 import dev.torc.engine.Backup;
 import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.backup.BackupDownload;
+import dev.torc.verticles.backup.ChangeDownload;
+import dev.torc.verticles.backup.RestorePoint;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +21,10 @@ public record BackupCopies(List<Path> directories, Optional<BackupDownload> down
     return isTarget(source) || (!source.contains("://") && !copiesIn(Path.of(source)).isEmpty());
   }
 
+  static boolean isTarget(List<String> sources) {
+    return sources.size() == 1 && isTarget(sources.getFirst());
+  }
+
   private static boolean isTarget(String source) {
     return source.startsWith("s3://") || BackupArchive.isIn(Path.of(source));
   }
@@ -30,23 +36,30 @@ public record BackupCopies(List<Path> directories, Optional<BackupDownload> down
         .filter(Backup::isIn).sorted().toList();
   }
 
-  /**
-   * @param name of a backup at a target
-   * @param scratch has room for all copies
-   */
-  public static BackupCopies of(List<String> sources, String name, TargetOptions options, Path scratch,
+  /** @param scratch has room for all copies, and for the changes */
+  public static BackupCopies of(List<String> sources, BackupChoice choice, TargetOptions options, Path scratch,
       Consumer<String> notes) throws IOException {
-    if (sources.size() > 1 || !isTarget(sources.getFirst())) {
+    if (!isTarget(sources)) {
       return new BackupCopies(sources.stream().map(Path::of)
           .flatMap(it -> copiesIn(it).isEmpty() ? Stream.of(it) : copiesIn(it).stream()).toList(), Optional.empty());
     }
     Consumer<String> warnings = warning -> notes.accept("Warning: " + warning);
     try (var archive = options.open(sources.getFirst()).retrying(warnings)) {
-      var manifest = archive.named(name);
+      var point = choice.time().map(time -> RestorePoint.choose(archive, time, choice.name(), notes));
+      point.ifPresent(it -> notes.accept("Restoring " + it + "."));
+      var manifest = point.map(RestorePoint::backup).orElseGet(() -> archive.named(choice.name()));
       notes.accept("Downloading the backup " + manifest + ", " + manifest.bytes() + " bytes.");
       var download = BackupDownload.of(archive, manifest, scratch, warnings);
+      if (point.isPresent()) {
+        download.addChanges(archive, point.get(), notes);
+      }
       return new BackupCopies(download.copies(), Optional.of(download));
     }
+  }
+
+  /** Those that follow the backup, if a moment is wanted. */
+  public Optional<ChangeDownload> changes() {
+    return downloaded.flatMap(BackupDownload::changes);
   }
 
   @Override

@@ -40,14 +40,15 @@ public final class BackupNode implements AutoCloseable {
   }
 
   /** @param scratch has room for one copy of the data */
-  public static BackupNode start(List<Path> copies, Path scratch, NodeStarter starter, TransferReport report)
+  public static BackupNode start(BackupCopies copies, Path scratch, NodeStarter starter, TransferReport report)
       throws IOException {
     var backup = new BackupNode(Files.createTempDirectory(Files.createDirectories(scratch), "export-"),
         RehearseCommand.freePorts(3));
     try {
       report.say("Restoring the backup into %s.", backup.directory);
-      var restored = new Restore(copies, List.of(new Seed(HOST, backup.ports[0], backup.ports[1])), backup.directory,
-          false).run().getFirst();
+      var restored = new Restore(copies.directories(), List.of(new Seed(HOST, backup.ports[0], backup.ports[1])),
+          backup.directory,
+          false).run(copies.changes()).getFirst();
       backup.node = starter.start(backup.config(restored.directory())).await();
       return backup;
     } catch (EngineException | MalformedException failed) {

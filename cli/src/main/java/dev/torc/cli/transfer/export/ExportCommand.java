@@ -16,7 +16,6 @@ import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.protocol.rdb.RdbFile;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyPages;
@@ -33,7 +32,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Writes the keys and functions of the cluster, or of a backup, as an RDB file. */
@@ -53,9 +51,8 @@ public final class ExportCommand extends Subcommand {
           + " backups.")
   private List<String> sources = List.of();
 
-  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST,
-      description = "Which backup of a target (default ${DEFAULT-VALUE}).")
-  private String backupName;
+  @Mixin
+  private BackupChoice choice;
 
   @Mixin
   private TargetOptions targets;
@@ -73,9 +70,10 @@ public final class ExportCommand extends Subcommand {
     if (Files.exists(file) || !Files.isDirectory(directory)) {
       throw new ConfigException("FILE", file, "a new file in a directory that exists");
     }
-    if (sources.isEmpty() && !backupName.equals(BackupArchive.LATEST)) {
-      throw ConfigException.line("--backup " + backupName + " needs a target behind FILE");
+    if (sources.isEmpty() && !choice.options().isEmpty()) {
+      throw ConfigException.line(choice.options().strip() + " needs a target behind FILE");
     }
+    choice.check(sources);
     try (var report = new TransferReport(out(), err())) {
       if (sources.isEmpty()) {
         ofCluster(report);
@@ -146,8 +144,8 @@ public final class ExportCommand extends Subcommand {
   }
 
   private void ofBackup(Path scratch, TransferReport report) throws IOException {
-    try (var copies = BackupCopies.of(sources, backupName, targets, scratch, line -> report.say("%s", line));
-        var backup = BackupNode.start(copies.directories(), scratch, starter, report);
+    try (var copies = BackupCopies.of(sources, choice, targets, scratch, line -> report.say("%s", line));
+        var backup = BackupNode.start(copies, scratch, starter, report);
         var cluster = backup.access()) {
       write(cluster, (database, name) -> true, file, report);
       countSiblings(cluster, report);
