@@ -11,6 +11,8 @@
   <logger name="io.micrometer.core.instrument.MeterRegistry" level="ERROR"/>
   <!-- Its debug lines have the signatures of requests. -->
   <logger name="software.amazon.awssdk" level="WARN"/>
+  <!-- No level hides a flush, or a change of users, policies or members. -->
+  <logger name="dev.torc.verticles.client.connection.AuditLog" level="INFO"/>
   <root level="${torc.log.level:-info}">
     <appender-ref ref="OUT"/>
   </root>

@@ -27,6 +27,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.connection.AuditLog;
 import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.script.NodeInterpreter;
@@ -254,9 +255,13 @@ final class LoopVerticle extends VerticleBase {
     var change = new OperatorChange.Join(
         new RingMember(newcomer.id(), 0, newcomer.weight(), newcomer.zone(), newcomer.dataCenter()),
         names.replaced().stream().findFirst().map(Member::id));
+    long askedMillis = node.wallMillis();
     node.shared().change(new TopologyRequest(change, Optional.of(newcomer), request.isForced(), isWaiting), context,
         result -> answer.accept(switch (result) {
-          case TopologyRequest.Result.Made made -> JoinRequest.Answer.joined(made.state().orElseThrow());
+          case TopologyRequest.Result.Made made -> {
+            AuditLog.onJoin(newcomer, askedMillis);
+            yield JoinRequest.Answer.joined(made.state().orElseThrow());
+          }
           case TopologyRequest.Result.Refused refused -> JoinRequest.Answer.refused(refused.why());
           case TopologyRequest.Result.Recovered other -> throw new IllegalStateException("not asked for: " + other);
           case TopologyRequest.Result.Unanswered none -> JoinRequest.Answer.undecided(node.shared().councilTrouble());

@@ -43,6 +43,7 @@ final class ProgramCodec {
   private static final int HAS_CALLS = 4;
   private static final int HAS_LINKS = 8;
   private static final int HAS_LOOKUPS = 16;
+  private static final int HAS_FLUSHES = 32;
   private static final int USUAL_BYTES = 128;
   private static final BiConsumer<Bytes, ByteWriter> WORD = (word, out) -> out.bytes(word);
 
@@ -150,7 +151,7 @@ final class ProgramCodec {
   private static void write(ProgramResult result, ByteWriter out) {
     out.u8((result.isTooLarge() ? TOO_LARGE : 0) | (result.entries().isEmpty() ? 0 : HAS_ENTRIES)
         | (result.calls().isEmpty() ? 0 : HAS_CALLS) | (result.links().isEmpty() ? 0 : HAS_LINKS)
-        | (result.lookups().isEmpty() ? 0 : HAS_LOOKUPS));
+        | (result.lookups().isEmpty() ? 0 : HAS_LOOKUPS) | (result.flushes().isEmpty() ? 0 : HAS_FLUSHES));
     if (!result.links().isEmpty()) {
       out.all(result.links(), KeyLink::write);
     }
@@ -161,8 +162,10 @@ final class ProgramCodec {
       out.all(result.entries(), AddedEntries::write);
     }
     if (!result.calls().isEmpty()) {
-      out.all(result.calls(),
-          (call, to) -> to.varint(call.database()).all(call.command().words(), WORD).bool(call.command().isCut()));
+      out.all(result.calls(), ProgramCodec::write);
+    }
+    if (!result.flushes().isEmpty()) {
+      out.all(result.flushes(), ProgramCodec::write);
     }
     out.optional(result.rest(), (rest, to) -> to.varint(rest.removed())
         .optional(rest.indexes(), (range, into) -> into.varint(range.start()).varint(range.stop())))
@@ -173,20 +176,24 @@ final class ProgramCodec {
         .all(result.fingerprints(), (fingerprint, to) -> to.varint(fingerprint)).lastBytes(result.reply());
   }
 
+  private static void write(ProgramResult.Called call, ByteWriter out) {
+    out.varint(call.database()).all(call.command().words(), WORD).bool(call.command().isCut());
+  }
+
   static List<ProgramResult> readResults(Bytes encoded) {
     return whole(encoded, in -> in.all(ProgramCodec::result));
   }
 
   private static ProgramResult result(ByteReader in) {
-    int flags = in.below(2 * HAS_LOOKUPS);
+    int flags = in.below(2 * HAS_FLUSHES);
     var links = flagged(flags & HAS_LINKS, in, KeyLink::read);
     var lookups = (flags & HAS_LOOKUPS) == 0 ? Lookups.NONE : new Lookups(in.intVarint(), in.intVarint());
     if (lookups.isEmpty() && (flags & HAS_LOOKUPS) != 0) {
       throw new MalformedException("no lookups have no flag");
     }
     var entries = flagged(flags & HAS_ENTRIES, in, AddedEntries::read);
-    var calls = flagged(flags & HAS_CALLS, in,
-        it -> new ProgramResult.Called(it.below(KeyspaceCommand.DATABASES), new ShownCommand(words(it), it.bool())));
+    var calls = flagged(flags & HAS_CALLS, in, ProgramCodec::called);
+    var flushes = flagged(flags & HAS_FLUSHES, in, ProgramCodec::called);
     var rest = in.optional(
         it -> new Rest(it.intVarint(), it.optional(range -> new IndexRange(range.varint(), range.varint()))));
     var events = in.all(it -> new KeyspaceEvent((char) it.below(Byte.MAX_VALUE), it.text(), key(it)));
@@ -195,7 +202,11 @@ final class ProgramCodec {
     var denials = in.all(it -> new ProgramResult.Denied(it.oneOf(Denial.Subject.values()), it.bytes()));
     var fingerprints = in.all(ByteReader::varint);
     return new ProgramResult(in.bytes(), (flags & TOO_LARGE) != 0, rest, events, messages, denials, fingerprints,
-        entries, calls, links, lookups);
+        entries, calls, links, lookups, flushes);
+  }
+
+  private static ProgramResult.Called called(ByteReader in) {
+    return new ProgramResult.Called(in.below(KeyspaceCommand.DATABASES), new ShownCommand(words(in), in.bool()));
   }
 
   private static <T> List<T> flagged(int flag, ByteReader in, Function<ByteReader, T> form) {

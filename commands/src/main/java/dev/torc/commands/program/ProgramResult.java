@@ -27,11 +27,12 @@ import java.util.stream.IntStream;
  * @param entries what it has added to the followed streams of its request
  * @param calls the commands of its scripts, if the request is monitored
  * @param links of the keys that it has written, if it has messages or wanted events
+ * @param flushes the flushes of its scripts, each once
  */
 public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
     List<Message> messages,
     List<Denied> denials, List<Long> fingerprints, List<AddedEntries> entries, List<Called> calls,
-    List<KeyLink> links, Lookups lookups) {
+    List<KeyLink> links, Lookups lookups, List<Called> flushes) {
   /** @param step the place of the script in its transaction */
   public record Message(int step, PubSubCommand.Publish publish) {}
 
@@ -43,7 +44,7 @@ public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest
 
   ProgramResult withoutCalls() {
     return new ProgramResult(reply, isTooLarge, rest, events, messages, denials, fingerprints, entries, List.of(),
-        links, lookups);
+        links, lookups, flushes);
   }
 
   /** For a transaction: whether it has run. */

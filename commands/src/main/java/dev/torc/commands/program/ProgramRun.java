@@ -15,6 +15,7 @@ import dev.torc.commands.run.Rest;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.acl.ShownCommand;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
@@ -85,6 +86,7 @@ final class ProgramRun {
   private final List<KeyspaceEvent> events = new ArrayList<>();
   private final List<ProgramResult.Message> messages = new ArrayList<>();
   private final List<ProgramResult.Denied> denials = new ArrayList<>();
+  private final List<ProgramResult.Called> flushes = new ArrayList<>(0);
   private List<Long> fingerprints = List.of();
   private final Set<KeyName> woken = new LinkedHashSet<>(0);
   private final long startNanos;
@@ -147,7 +149,7 @@ final class ProgramRun {
     }
     return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints,
         entries, setting.trace.map(ScriptTrace::take).orElse(List.of()), links,
-        !lookups.isEmpty() && setting.host.hasFormatSeven() ? lookups : Lookups.NONE);
+        !lookups.isEmpty() && setting.host.hasFormatSeven() ? lookups : Lookups.NONE, flushes);
   }
 
   /** A step that the client's node runs after the commit may be a PUBLISH. */
@@ -166,6 +168,7 @@ final class ProgramRun {
     rest = Optional.empty();
     events.clear();
     messages.clear();
+    flushes.clear();
     reply.takePieces();
     reply.clear();
     RespEncoder.encode(RespValue.error(error), program.version(), reply);
@@ -243,6 +246,9 @@ final class ProgramRun {
       if (executed.isTooLarge() && isInScript) {
         onLimit(interpreter.limits().error());
       }
+      if (isInScript && command instanceof KeyspaceCommand.Flush flush && setting.host.hasFormatSeven()) {
+        onFlush(flush);
+      }
       checkWrites();
       lookups = lookups.plus(executed.lookups());
       keep(executed.events(), false);
@@ -261,6 +267,14 @@ final class ProgramRun {
       case ServerCommand.Info info -> setting.host.info(info.sections());
       default -> RespValue.error(Errors.SCRIPT_NOT_ALLOWED);
     };
+  }
+
+  private void onFlush(KeyspaceCommand.Flush flush) {
+    var name = Bytes.of(flush.isEveryDatabase() ? "FLUSHALL" : "FLUSHDB");
+    var called = new ProgramResult.Called(database, new ShownCommand(List.of(name), false));
+    if (!flushes.contains(called)) {
+      flushes.add(called);
+    }
   }
 
   /** A script calls this command. It is shown also if the script fails later. */
@@ -349,6 +363,7 @@ final class ProgramRun {
     int selected = database;
     int firstEvent = events.size();
     int firstMessage = messages.size();
+    int firstFlush = flushes.size();
     var input = new ScriptInput(call.keys(), call.arguments(), random.nextLong(),
         Math.min(setting.limits.scriptBytes(), setting.mostBytes));
     var ended = setting.code.run(call, input, new RunningScript(this, setting, user, call.isReadOnly()));
@@ -374,6 +389,7 @@ final class ProgramRun {
       keyspace.rollBack(savepoint);
       events.subList(firstEvent, events.size()).clear();
       messages.subList(firstMessage, messages.size()).clear();
+      flushes.subList(firstFlush, flushes.size()).clear();
     }
     return ended.reply();
   }

@@ -9,6 +9,7 @@ import dev.torc.commands.run.Lookups;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.acl.ShownCommand;
 import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
@@ -54,9 +55,9 @@ class ProgramCodecTest {
         new ProgramResult(WORD, true, Optional.of(new Rest(200, Optional.of(new IndexRange(1, -1)))),
             List.of(new KeyspaceEvent('g', "del", KEY)), List.of(new ProgramResult.Message(130, publish)),
             List.of(new ProgramResult.Denied(Denial.Subject.KEY, WORD)), List.of(500L), List.of(), List.of(),
-            List.of(), Lookups.NONE),
+            List.of(), Lookups.NONE, List.of()),
         new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
-            List.of(), List.of(), List.of(), Lookups.NONE));
+            List.of(), List.of(), List.of(), Lookups.NONE, List.of()));
     var encoded = ProgramResult.encode(results);
     assertThat(HexFormat.of().formatHex(encoded.array())).isEqualTo(
         "020101c8010101ffffffffffffffffff0101670364656c030177018201000177000101017701f40301770000000000000177");
@@ -64,9 +65,19 @@ class ProgramCodecTest {
   }
 
   @Test
+  void aResultKeepsItsFlushes() {
+    var results = List.of(new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
+        List.of(), List.of(), List.of(), Lookups.NONE,
+        List.of(new ProgramResult.Called(3, new ShownCommand(List.of(WORD), false)))));
+    var encoded = ProgramResult.encode(results);
+    assertThat(HexFormat.of().formatHex(encoded.array())).isEqualTo("012001030101770000000000000177");
+    assertThat(ProgramResult.decode(encoded)).isEqualTo(results);
+  }
+
+  @Test
   void aResultKeepsItsLinksAndItsLookups() {
     var results = List.of(new ProgramResult(WORD, false, Optional.empty(), List.of(), List.of(), List.of(), List.of(),
-        List.of(), List.of(), List.of(new KeyLink(-1, 0, 2)), new Lookups(3, 0)));
+        List.of(), List.of(), List.of(new KeyLink(-1, 0, 2)), new Lookups(3, 0), List.of()));
     var encoded = ProgramResult.encode(results);
     assertThat(HexFormat.of().formatHex(encoded.array()))
         .isEqualTo("011801ffffffffffffffff00000000000000000000000000000002030000000000000177");

@@ -169,6 +169,11 @@ public final class ClientConnection implements Caller {
     return loop;
   }
 
+  /** The confirmed time of day. */
+  public long wallMillis() {
+    return loop.turn().wallMillis();
+  }
+
   public LocalEnd localEnd() {
     return new LocalEnd(socket.localAddress().hostAddress(), socket.isSsl());
   }

@@ -557,6 +557,9 @@ final class CommandDispatch {
       if (!tracked.isEmpty()) {
         tracker.onRead(tracked);
       }
+      if (!isPlain) {
+        AuditLog.onCommand(command, words, connection, terms);
+      }
       loop.handler().follow(path, new CommandCall(words, command, connection, terms, this::answer), connection);
     }
 

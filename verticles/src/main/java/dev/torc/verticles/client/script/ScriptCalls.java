@@ -12,6 +12,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.host.ScriptFlag;
 import dev.torc.verticles.client.connection.AclLog;
+import dev.torc.verticles.client.connection.AuditLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import java.util.function.Consumer;
 
@@ -72,8 +73,9 @@ final class ScriptCalls {
     }
   }
 
-  /** Notes for ACL LOG what the scripts of a program were not allowed to use. */
-  static void logDenials(ProgramResult result, ClientConnection connection, ConnectionTerms by) {
+  /** Logs the flushes of a program's scripts, and notes for ACL LOG what they were not allowed to use. */
+  static void log(ProgramResult result, long sentMillis, ClientConnection connection, ConnectionTerms by) {
+    AuditLog.onResult(result, sentMillis, connection, by);
     for (var denied : result.denials()) {
       connection.log(AclLog.Reason.valueOf(denied.subject().name()), AclLog.Moment.LUA, denied.object(),
           by.identity().user().name());

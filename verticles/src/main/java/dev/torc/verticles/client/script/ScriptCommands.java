@@ -80,8 +80,9 @@ public final class ScriptCommands {
     keys.lines().enter(connection, by, reply, place -> calls.find(command, place, found -> {
       var text = calls.hold(command, found, place);
       var call = found.call();
+      long sentMillis = connection.wallMillis();
       place.send(keys.work(call, declared, Map.of(call.sha1(), text), call.isReadOnly(), by), result -> {
-        ScriptCalls.logDenials(result, connection, by);
+        ScriptCalls.log(result, sentMillis, connection, by);
         place.answer(ProgramReplies.of(result));
       }, place::fail);
     }, place::answer));

@@ -161,6 +161,7 @@ final class Transactions {
     private final List<Key> declared = new ArrayList<>();
     private final Map<String, Bytes> texts = new HashMap<>();
     private Line.Place place;
+    private long sentMillis;
     private int database;
     private boolean onlyReads = true;
 
@@ -230,6 +231,7 @@ final class Transactions {
     }
 
     private void send() {
+      sentMillis = connection.wallMillis();
       var watched = new ArrayList<Program.Watched>(by.watched().size());
       by.watched().forEach((key, fingerprint) -> {
         declared.add(key);
@@ -242,7 +244,7 @@ final class Transactions {
     }
 
     private void onResult(ProgramResult result) {
-      ScriptCalls.logDenials(result, connection, by);
+      ScriptCalls.log(result, sentMillis, connection, by);
       boolean isComplete = later.isEmpty() && published.isEmpty() && database == by.database();
       // There are no elements after an error, or after a change of a watched key.
       var elements = isComplete ? Optional.<List<RespValue>>empty() : RespInput.elements(result.reply());
