@@ -10,7 +10,7 @@ import java.util.function.LongPredicate;
 /**
  * The payload of DUMP and RESTORE, in Redis's format. It consists of the type (1 byte), the value as in an RDB file,
  * the version of the format (2 bytes), and the {@link Crc64} of all these (8 bytes). Numbers are little-endian. Redis 7
- * can restore the dumps of Torc, and Torc can restore those of all versions of Redis and Valkey.
+ * can restore the dumps of Torc, and Torc reads a payload of any version if its checksum is right and its type known.
  */
 public final class DumpPayload {
   static final int INT8 = 0xc0;
@@ -18,6 +18,7 @@ public final class DumpPayload {
   static final int INT32 = 0xc2;
   static final int SIZE32 = 0x80;
   static final int SIZE64 = 0x81;
+  static final int FOOTER_BYTES = 10;
 
   /** The version of Redis 7.0, which all later versions accept. */
   private static final int VERSION = 10;
@@ -26,9 +27,6 @@ public final class DumpPayload {
   /** The version of Redis 8.8, which is the first one whose streams have released entries. */
   private static final int VERSION_WITH_RELEASES = 14;
 
-  /** The version of Valkey 9. */
-  private static final int LAST_KNOWN_VERSION = 80;
-  private static final int FOOTER_BYTES = 10;
   private static final int STRING = 0;
   /** All libraries are stored as one value. Their texts may take this many times its limit in memory. */
   private static final long LIBRARIES_TIMES = 3;
@@ -49,13 +47,13 @@ public final class DumpPayload {
       }
     }
 
-    /** The version is unknown or the checksum is wrong. */
+    /** The checksum is wrong. */
     record Damaged() implements Content {}
 
     /** The checksum is correct, but the value cannot be decoded. */
     record Malformed() implements Content {}
 
-    /** A value of a module other than JSON, or a form of a later version. */
+    /** A value that Torc cannot hold, or a form of a later version. */
     record OtherType() implements Content {}
 
     /** The value is larger than the caller allows. */
@@ -86,12 +84,18 @@ public final class DumpPayload {
 
   /** Whether the payload begins as that of a document, or of another type of a module. */
   public static boolean isOfModule(Bytes payload) {
-    return payload.size() > 0 && payload.at(0) == RdbFile.MODULE_VALUE;
+    return form(payload) == RdbFile.MODULE_VALUE;
   }
 
   /** Whether the payload begins as that of a stream. */
   public static boolean isStream(Bytes payload) {
-    return payload.size() > 0 && DumpedStream.isForm(payload.at(0));
+    return DumpedStream.isForm(form(payload));
+  }
+
+  /** -1 if the payload has none. */
+  private static int form(Bytes payload) {
+    int at = payload.size() > 0 && Dialect.REDIS.isMark(payload.at(0) & 0xff) ? 1 : 0;
+    return at < payload.size() ? payload.at(at) & 0xff : -1;
   }
 
   /** The payload of FUNCTION DUMP. */
@@ -114,10 +118,27 @@ public final class DumpPayload {
     return number;
   }
 
-  private static boolean isDamaged(byte[] in) {
+  static boolean isDamaged(byte[] in) {
     int end = in.length - FOOTER_BYTES;
-    return end < 0 || unsigned(in, end, 2) > LAST_KNOWN_VERSION
-        || unsigned(in, end + 2, 8) != Crc64.of(in, end + 2);
+    return end < 0 || unsigned(in, end + 2, 8) != Crc64.of(in, end + 2);
+  }
+
+  static Dialect dialect(byte[] payload) {
+    return Dialect.ofVersion(unsigned(payload, payload.length - FOOTER_BYTES, 2));
+  }
+
+  /** Redis 8.10 logs HIMPORT as a RESTORE whose checksum is 0. The result has the right one in its place. */
+  public static Bytes withChecksum(Bytes payload) {
+    int end = payload.size() - Long.BYTES;
+    if (payload.size() < FOOTER_BYTES || unsigned(payload.array(), end, Long.BYTES) != 0) {
+      return payload;
+    }
+    var summed = payload.array().clone();
+    long checksum = Crc64.of(summed, end);
+    for (int i = 0; i < Long.BYTES; i++) {
+      summed[end + i] = (byte) (checksum >>> Byte.SIZE * i);
+    }
+    return Bytes.of(summed);
   }
 
   /**
@@ -163,7 +184,10 @@ public final class DumpPayload {
     }
     var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes, memory);
     try {
-      int form = reader.u8();
+      int form = dialect(in).form(reader);
+      if (!dialect(in).shares(form)) {
+        return new Content.OtherType();
+      }
       if (DumpedStream.isForm(form)) {
         return DumpedStream.read(form, reader);
       }

@@ -34,6 +34,9 @@ final class DumpedCollection {
   /** Of Redis 7.4. Each field may have an expiry, relative to the first one. */
   private static final int HASH_WITH_EXPIRIES = 24;
   private static final int HASH_LISTPACK_WITH_EXPIRIES = 25;
+  /** Of Redis 8.12. The members have expiries as the fields of a hash do. */
+  private static final int SET_LISTPACK_WITH_EXPIRIES = 34;
+  private static final int SET_WITH_EXPIRIES = 35;
 
   private static final int PLAIN_ITEM = 1;
   private static final int PACKED_ITEMS = 2;
@@ -95,34 +98,39 @@ final class DumpedCollection {
   static Optional<ValueType> type(int form) {
     return switch (form) {
       case LIST, LIST_ZIPLIST, LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> Optional.of(ValueType.LIST);
-      case SET, SET_INTSET, SET_LISTPACK -> Optional.of(ValueType.SET);
+      case SET, SET_INTSET, SET_LISTPACK, SET_WITH_EXPIRIES, SET_LISTPACK_WITH_EXPIRIES -> Optional.of(ValueType.SET);
       case SORTED_SET, SORTED_SET_OF_TEXTS, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK ->
         Optional.of(ValueType.SORTED_SET);
       case HASH, HASH_ZIPLIST, HASH_LISTPACK, HASH_WITH_TIMES, HASH_WITH_EXPIRIES, HASH_LISTPACK_WITH_EXPIRIES ->
         Optional.of(ValueType.HASH);
-      default -> Optional.empty();
+      default -> HashTemplates.isForm(form) ? Optional.of(ValueType.HASH) : Optional.empty();
     };
   }
 
   /**
-   * The elements of a payload of this form. Empty if it is no collection.
+   * The elements of a payload of this form. Empty if it is no collection that Torc can hold.
    *
    * @throws RdbReader.Refused if the value cannot be decoded, or is empty, which Redis refuses as well
    */
   static Optional<DumpPayload.Content.Elements> read(int form, RdbReader in) {
     return type(form).map(type -> {
       var elements = new ArrayList<DumpedElement>();
-      read(form, in, elements::add);
+      read(form, in, new HashTemplates(), elements::add);
       in.checkEnd();
       boolean hasRepeated = type != ValueType.LIST
           && elements.stream().map(DumpedElement::name).distinct().count() < elements.size();
       RdbReader.check(!elements.isEmpty() && !hasRepeated);
       return new DumpPayload.Content.Elements(type, elements);
-    });
+    }).filter(content -> content.elements().stream().allMatch(element -> fits(content.type(), element)));
+  }
+
+  /** Torc has no members that expire. */
+  static boolean fits(ValueType type, DumpedElement element) {
+    return type != ValueType.SET || element.expiresAtMillis() == 0;
   }
 
   /** Passes on the elements of a collection while it reads them. */
-  static void read(int form, RdbReader in, Consumer<DumpedElement> out) {
+  static void read(int form, RdbReader in, HashTemplates templates, Consumer<DumpedElement> out) {
     var type = type(form).orElseThrow();
     switch (form) {
       case LIST_ZIPLIST, HASH_ZIPLIST, SORTED_SET_ZIPLIST ->
@@ -131,10 +139,13 @@ final class DumpedCollection {
         elements(type, in.packed(PackedStrings::ofListpack)).forEach(out);
       case SET_INTSET -> elements(type, in.packed(PackedStrings::ofIntset)).forEach(out);
       case LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> items(form == LIST_OF_LISTPACKS, in, out);
-      case HASH_LISTPACK_WITH_EXPIRIES -> {
+      case HASH_LISTPACK_WITH_EXPIRIES, SET_LISTPACK_WITH_EXPIRIES -> {
         in.little(Long.BYTES);
-        withExpiries(in.packed(PackedStrings::ofListpack)).forEach(out);
+        withExpiries(type == ValueType.HASH, in.packed(PackedStrings::ofListpack)).forEach(out);
       }
+      case HashTemplates.PACKED_WITH_NAMES, HashTemplates.PACKED_WITH_ID, HashTemplates.PLAIN_WITH_NAMES,
+          HashTemplates.PLAIN_WITH_ID ->
+        templates.read(form, in, out);
       default -> each(form, in, out);
     }
   }
@@ -153,16 +164,17 @@ final class DumpedCollection {
 
   /** Elements that are not packed. */
   private static void each(int form, RdbReader in, Consumer<DumpedElement> out) {
-    long first = form == HASH_WITH_EXPIRIES ? in.little(Long.BYTES) : 0;
+    long first = form == HASH_WITH_EXPIRIES || form == SET_WITH_EXPIRIES ? in.little(Long.BYTES) : 0;
     for (long left = in.size(); left > 0; left--) {
       out.accept(switch (form) {
         case LIST -> new DumpedElement(Bytes.EMPTY, in.string());
         case SET -> new DumpedElement(in.string(), Bytes.EMPTY);
         case HASH -> new DumpedElement(in.string(), in.string());
         case HASH_WITH_TIMES -> new DumpedElement(in.string(), in.string(), Math.max(0, in.little(Long.BYTES)));
-        case HASH_WITH_EXPIRIES -> {
+        case HASH_WITH_EXPIRIES, SET_WITH_EXPIRIES -> {
           long after = in.size();
-          yield new DumpedElement(in.string(), in.string(), after == 0 ? 0 : expiry(first, after));
+          yield new DumpedElement(in.string(), form == SET_WITH_EXPIRIES ? Bytes.EMPTY : in.string(),
+              after == 0 ? 0 : expiry(first, after));
         }
         case SORTED_SET -> scored(in.string(), Double.longBitsToDouble(in.little(Long.BYTES)));
         case SORTED_SET_OF_TEXTS -> scored(in.string(), textOfScore(in));
@@ -212,13 +224,15 @@ final class DumpedCollection {
     return elements;
   }
 
-  /** Fields, each with its value and the time of its expiry, which is 0 if it has none. */
-  private static List<DumpedElement> withExpiries(List<Bytes> strings) {
-    RdbReader.check(strings.size() % 3 == 0);
+  /** Members, or fields with their values. Each ends with the time of its expiry, which is 0 if it has none. */
+  private static List<DumpedElement> withExpiries(boolean haveValues, List<Bytes> strings) {
+    int each = haveValues ? 3 : 2;
+    RdbReader.check(strings.size() % each == 0);
     var elements = new ArrayList<DumpedElement>();
-    for (int i = 0; i < strings.size(); i += 3) {
-      long expiry = Decimal.parse(strings.get(i + 2)).orElseThrow(RdbReader::malformed);
-      elements.add(new DumpedElement(strings.get(i), strings.get(i + 1), Math.max(0, expiry)));
+    for (int i = 0; i < strings.size(); i += each) {
+      long expiry = Decimal.parse(strings.get(i + each - 1)).orElseThrow(RdbReader::malformed);
+      elements
+          .add(new DumpedElement(strings.get(i), haveValues ? strings.get(i + 1) : Bytes.EMPTY, Math.max(0, expiry)));
     }
     return elements;
   }

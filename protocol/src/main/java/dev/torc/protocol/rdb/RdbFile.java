@@ -15,6 +15,7 @@ public final class RdbFile {
   static final int EXPIRY_MILLIS = 0xfc;
   static final int DATABASE = 0xfe;
   static final int END = 0xff;
+  private static final int HASH_TEMPLATE = 0xf2;
   /** In Valkey, this opcode marks slots that were moving to the server. */
   private static final int KEY_METADATA = 0xf3;
   private static final int SLOT_SIZES = 0xf4;
@@ -26,7 +27,6 @@ public final class RdbFile {
   private static final int EXPIRY_SECONDS = 0xfd;
   private static final int STRING = 0;
   static final int MODULE_VALUE = 7;
-  private static final int ARRAY = 28;
   private static final int HEADER_BYTES = 9;
   /** Of Redis 2.6. Earlier files have no checksum. */
   private static final int FIRST_VERSION = 5;
@@ -35,7 +35,10 @@ public final class RdbFile {
   private final RdbReader in;
   private final int maxBytes;
   private final KeySink sink;
-  private boolean isOfValkey;
+  private final HashTemplates templates = new HashTemplates();
+  private Dialect dialect = Dialect.REDIS;
+  /** Whether the key that is being read has a member that expires. */
+  private boolean hasExpiringMember;
   private boolean isAppendOnlyBase;
   private String redisVersion = "";
   private int database;
@@ -70,23 +73,34 @@ public final class RdbFile {
     this.sink = sink;
   }
 
-  /** Passes on the value in a payload of DUMP. False if its form is unknown; the sink has got nothing then. */
+  /**
+   * Passes on the value in a payload of DUMP. False if its checksum is wrong or its form is unknown; the sink has got
+   * nothing then.
+   */
   public static boolean readPayload(DumpedPart.Head head, Bytes payload, int maxBytes, KeySink sink) {
+    if (DumpPayload.isDamaged(payload.array())) {
+      return false;
+    }
     var file = new RdbFile(new RdbReader(payload, maxBytes), maxBytes, sink);
+    file.dialect = DumpPayload.dialect(payload.array());
     file.head = head;
     try {
-      if (DumpPayload.isOfModule(payload) && isUnreadableDocument(new RdbReader(payload, maxBytes))) {
+      if (DumpPayload.isOfModule(payload) && file.isUnreadableDocument(new RdbReader(payload, maxBytes))) {
         return false;
       }
-      return file.value(file.in.u8());
+      int form = file.dialect.form(file.in);
+      if (file.isKnown(form)) {
+        file.value(form);
+      }
+      return file.isKnown(form);
     } catch (RdbReader.Refused refused) {
       sink.onUnfit(head, "its DUMP cannot be decoded");
       return true;
     }
   }
 
-  private static boolean isUnreadableDocument(RdbReader payload) {
-    payload.u8();
+  private boolean isUnreadableDocument(RdbReader payload) {
+    dialect.form(payload);
     long id = payload.unsigned();
     return DumpedDocument.isOfModule(id) && !DumpedDocument.isReadable(id);
   }
@@ -114,6 +128,10 @@ public final class RdbFile {
       }
       return length;
     } catch (RdbReader.Refused refused) {
+      if (templates.isFull()) {
+        throw new Unreadable("has templates of hashes that need more than " + HashTemplates.MAX_BYTES + " bytes"
+            + place() + ". Import from a server with --scan");
+      }
       throw new Unreadable((in.isCutShort() ? "is cut short" : "is damaged") + place());
     }
   }
@@ -152,8 +170,8 @@ public final class RdbFile {
           + QuotedWord.of(Bytes.of(text.toString().getBytes(StandardCharsets.ISO_8859_1)))
           + "; allowed: REDIS or VALKEY, and a version");
     }
-    isOfValkey = text.charAt(0) == 'V';
-    int version = Integer.parseInt(text.substring(isOfValkey ? 6 : 5));
+    dialect = text.charAt(0) == 'V' ? Dialect.VALKEY : Dialect.REDIS;
+    int version = Integer.parseInt(text.substring(dialect == Dialect.VALKEY ? 6 : 5));
     if (version < FIRST_VERSION) {
       throw new Unreadable("has RDB version " + version + "; allowed: " + FIRST_VERSION
           + " and later. Start Redis on it, and import from that server");
@@ -173,7 +191,13 @@ public final class RdbFile {
       case LIBRARY -> library();
       case MODULE_DATA -> sink.onLeftOut("the data that the module " + module(in.unsigned()) + " keeps beside keys");
       case KEY_METADATA -> keyMetadata();
-      default -> key(first);
+      default -> {
+        if (first == HASH_TEMPLATE && dialect == Dialect.REDIS) {
+          templates.add(in);
+        } else if (!dialect.isMark(first)) {
+          key(first);
+        }
+      }
     }
   }
 
@@ -197,7 +221,7 @@ public final class RdbFile {
   }
 
   private void keyMetadata() {
-    if (isOfValkey) {
+    if (dialect == Dialect.VALKEY) {
       throw new Unreadable("was saved while slots moved to its server. Save it again when they have moved");
     }
     for (long left = in.size(); left > 0; left--) {
@@ -207,10 +231,13 @@ public final class RdbFile {
     sink.onLeftOut("the data that modules have attached to keys");
   }
 
+  private boolean isKnown(int form) {
+    return dialect.lackedType(form).isPresent() || (dialect.shares(form) && (form == STRING || form == MODULE_VALUE
+        || DumpedStream.isForm(form) || DumpedCollection.type(form).isPresent()));
+  }
+
   private void key(int form) {
-    boolean isKnown = form == STRING || form == MODULE_VALUE || form == ARRAY || DumpedStream.isForm(form)
-        || DumpedCollection.type(form).isPresent();
-    if (!isKnown) {
+    if (!isKnown(form)) {
       throw new Unreadable("is damaged, or of a later version: it has a record of the unknown kind " + form + place()
           + ". If Redis loads it, import from that server with --scan");
     }
@@ -219,34 +246,36 @@ public final class RdbFile {
     value(form);
   }
 
-  /** After a string that is too long, the rest of the value is read and dropped. */
-  private boolean value(int form) {
+  /** After a string that is too long or a member that expires, the rest of the value is read and dropped. */
+  private void value(int form) {
     var parts = new PartCutter(head, sink);
     var type = DumpedCollection.type(form);
     var why = "";
+    hasExpiringMember = false;
     if (form == STRING) {
       var value = new DumpPayload.Content.Value(in.string());
       ifFits(() -> sink.onPart(new DumpedPart(head, value, true, true)));
     } else if (type.isPresent()) {
-      DumpedCollection.read(form, in, element -> ifFits(() -> parts.add(type.get(), element)));
+      DumpedCollection.read(form, in, templates, element -> {
+        hasExpiringMember |= !DumpedCollection.fits(type.get(), element);
+        ifFits(() -> parts.add(type.get(), element));
+      });
       ifFits(parts::end);
+      why = hasExpiringMember ? "members of the set expire. Torc has no expiries of members" : "";
     } else if (DumpedStream.isForm(form)) {
       var state = DumpedStream.read(form, in, entry -> ifFits(() -> parts.add(entry)));
       ifFits(() -> parts.end(state));
     } else if (form == MODULE_VALUE) {
       long id = in.unsigned();
       why = DumpedDocument.isOfModule(id) ? document(id) : "Torc lacks the module type " + module(id);
-    } else if (form == ARRAY) {
-      skipArray();
-      why = "Torc lacks the type array";
     } else {
-      return false;
+      Dialect.skip(form, in);
+      why = "Torc lacks the type " + dialect.lackedType(form).orElseThrow();
     }
     long skipped = in.takeSkipped();
     if (skipped > 0 || !why.isEmpty()) {
       sink.onUnfit(head, why.isEmpty() ? tooLong(skipped, maxBytes) : why);
     }
-    return true;
   }
 
   /** Returns why the document is unfit, or else an empty text. */
@@ -273,7 +302,7 @@ public final class RdbFile {
   }
 
   private void ifFits(Step step) {
-    if (!in.hasSkipped()) {
+    if (!in.hasSkipped() && !hasExpiringMember) {
       step.run();
     }
   }
@@ -286,20 +315,5 @@ public final class RdbFile {
     }
     in.skipModuleItems();
     return name.toString();
-  }
-
-  /** The count, an optional place for insertions, and each item with its index and its kind. */
-  private void skipArray() {
-    long left = in.size();
-    in.skipNumbers(in.size() == 0 ? 0 : 1);
-    for (; left > 0; left--) {
-      in.skipNumbers(1);
-      long kind = in.size();
-      if (kind == 1 || kind == 2) {
-        in.little(Long.BYTES);
-      } else {
-        in.skipString();
-      }
-    }
   }
 }

@@ -74,9 +74,9 @@ final class RdbReader {
     this.input = input;
   }
 
-  /** Reads a payload as a part of a file. */
+  /** Reads the value in a payload as a part of a file. */
   RdbReader(Bytes payload, int maxBytes) {
-    this(payload.array(), payload.size(), maxBytes, bytes -> true);
+    this(payload.array(), payload.size() - DumpPayload.FOOTER_BYTES, maxBytes, bytes -> true);
     this.input = NOTHING_MORE;
   }
 
@@ -182,8 +182,13 @@ final class RdbReader {
     for (long left = storedBytes; left > 0; left -= BUFFER_BYTES) {
       skip(Math.min(left, BUFFER_BYTES));
     }
-    skippedBytes = Math.max(skippedBytes, size);
+    onSkipped(size);
     return Bytes.EMPTY;
+  }
+
+  /** The value lacks a string of this size, unless that is 0. */
+  void onSkipped(long size) {
+    skippedBytes = Math.max(skippedBytes, size);
   }
 
   void skipString() {

@@ -62,7 +62,7 @@ class DumpPayloadTest {
   }
 
   @Test
-  void aChangedByteOrAnUnknownVersionIsRefused() {
+  void aChangedByteIsRefused() {
     var payload = DumpPayload.of(Bytes.of("hello")).array();
     for (int i = 0; i < payload.length; i++) {
       var changed = payload.clone();
@@ -71,7 +71,6 @@ class DumpPayloadTest {
     }
     assertThat(DumpPayload.read(Bytes.of("bad"), LIMIT)).isEqualTo(new Content.Damaged());
     assertThat(DumpPayload.read(sealed(new byte[] {0, 1, 'x'}, 11), LIMIT)).isEqualTo(new Content.Value(Bytes.of("x")));
-    assertThat(DumpPayload.read(sealed(new byte[] {0, 1, 'x'}, 81), LIMIT)).isEqualTo(new Content.Damaged());
   }
 
   @Test

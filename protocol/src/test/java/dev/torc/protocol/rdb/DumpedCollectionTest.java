@@ -187,7 +187,7 @@ class DumpedCollectionTest {
     for (int round = 0; round < 100_000; round++) {
       var packed = new byte[random.nextInt(30)];
       random.nextBytes(packed);
-      int form = 1 + random.nextInt(25);
+      int form = 1 + random.nextInt(36);
       assertThat(read(random.nextBoolean() ? string(form, packed) : packed)).isNotNull();
     }
   }

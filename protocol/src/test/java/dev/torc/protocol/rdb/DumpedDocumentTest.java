@@ -30,7 +30,8 @@ class DumpedDocumentTest {
   };
 
   private boolean read(String hex) {
-    return RdbFile.readPayload(HEAD, Bytes.of(HexFormat.of().parseHex(hex.replace(" ", ""))), 100, sink);
+    return RdbFile.readPayload(HEAD, DumpPayloadTest.sealed(HexFormat.of().parseHex(hex.replace(" ", "")), 12), 100,
+        sink);
   }
 
   @Test

@@ -135,7 +135,7 @@ public final class HeldExpiries {
 
   private List<Bytes> restore(List<Bytes> words) {
     var unit = words.stream().skip(4).anyMatch(it -> it.isWord("ABSTTL")) ? "PXAT" : "PX";
-    var payload = words.get(3);
+    var payload = DumpPayload.withChecksum(words.get(3));
     var head = new DumpedPart.Head(0, words.get(1), 0);
     var content = DumpPayload.read(payload, context.cluster().maxBytes());
     if (content instanceof DumpPayload.Content.Elements elements) {

@@ -75,8 +75,8 @@ public final class Errors {
   public static final String RESTORE_FREQUENCY = "ERR Invalid FREQ value, must be >= 0 and <= 255";
   public static final String RESTORE_CHECKSUM = "ERR DUMP payload version or checksum are wrong";
   public static final String RESTORE_FORMAT = "ERR Bad data format";
-  public static final String RESTORE_TYPE = "ERR Bad data format: the payload is a value of a module, "
-      + "which Torc does not have";
+  public static final String RESTORE_TYPE = "ERR Bad data format: the payload has a type that Torc lacks, "
+      + "such as that of a module, or a set whose members expire";
   public static final String PAUSE_MODE = "ERR CLIENT PAUSE mode must be WRITE or ALL";
   public static final String INT_RANGE = "ERR value is out of range, value must between -2147483648 and 2147483647";
   public static final String NO_SUCH_KEY = "ERR no such key";
