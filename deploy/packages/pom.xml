@@ -22,7 +22,7 @@
     <!-- The archive of classes is valid while the files have this time. All packages keep it. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <!-- What Torc and its libraries use, TLS, and the tools jcmd and jfr. -->
-    <runtime.modules>java.base,java.logging,java.management,java.naming,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs</runtime.modules>
+    <runtime.modules>java.base,java.logging,java.management,java.naming,java.xml,jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs</runtime.modules>
   </properties>
 
   <dependencies>

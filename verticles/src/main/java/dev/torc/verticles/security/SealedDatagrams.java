@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
+import javax.crypto.KDF;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.HKDFParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
@@ -40,6 +41,7 @@ public final class SealedDatagrams {
   private static final int MARK = 0;
   private static final int SENDER_BYTES = 16;
   private static final int HEAD_BYTES = 1 + SENDER_BYTES + Long.BYTES;
+  private static final int KEY_BYTES = 32;
   private static final int TAG_BITS = 128;
   private static final int NONCE_BYTES = 12;
   private static final byte[] PURPOSE = "torc gossip".getBytes(StandardCharsets.US_ASCII);
@@ -180,19 +182,11 @@ public final class SealedDatagrams {
 
   /** HKDF of RFC 5869 with SHA-256, for 32 bytes. */
   static byte[] derived(byte[] secret, byte[] salt, byte[] info) {
-    return mac(mac(salt, secret), info, new byte[] {1});
-  }
-
-  private static byte[] mac(byte[] macKey, byte[]... parts) {
     try {
-      var mac = Mac.getInstance("HmacSHA256");
-      mac.init(new SecretKeySpec(macKey, "HmacSHA256"));
-      for (var part : parts) {
-        mac.update(part);
-      }
-      return mac.doFinal();
+      return KDF.getInstance("HKDF-SHA256")
+          .deriveData(HKDFParameterSpec.ofExtract().addIKM(secret).addSalt(salt).thenExpand(info, KEY_BYTES));
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java has no HMAC-SHA256", missing);
+      throw new IllegalStateException("this Java has no HKDF-SHA256", missing);
     }
   }
 }

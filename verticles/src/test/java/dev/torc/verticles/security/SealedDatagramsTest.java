@@ -107,4 +107,13 @@ class SealedDatagramsTest {
         hex.parseHex("f0f1f2f3f4f5f6f7f8f9"))).isEqualTo(
             hex.parseHex("3cb25f25faacd57a90434f64d0362f2a2d2d0a90cf1a5a4c5db02d56ecc4c5bf"));
   }
+
+  /** The code of version 0.6.0 has sealed this datagram. Any other derived key fails its tag. */
+  @Test
+  void keysAreDerivedAsInFormatSix() {
+    var sealed = HexFormat.of().parseHex("00af10c332df14659c066acb06f09747eb0000000000000000"
+        + "c88533647a7776a361f5d5f0f317fbffb529cf2727c38987a69f1090edbf");
+    assertThat(node("a secret of the cl\u00fcster").open(sealed, 1_000_000)).asString(StandardCharsets.UTF_8)
+        .isEqualTo("gossip");
+  }
 }
