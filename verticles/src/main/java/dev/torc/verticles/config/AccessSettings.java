@@ -7,12 +7,9 @@ import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserChange;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.config.file.ConfigException;
-import dev.torc.verticles.config.file.SavedText;
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.file.TextFile;
 import dev.torc.verticles.security.Credential;
-import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +30,7 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected, Li
   private static final String PASSWORD = "torc.requirepass";
   private static final String USERS = "torc.users";
   private static final String FILE = "-file";
-  private static final long LONGEST_FILE = 1 << 20;
+  private static final int MAX_FILE_MIB = 1;
   private static final Pattern AT_AN_END = Pattern.compile("^[\\s\\p{Z}]|[\\s\\p{Z}]$");
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\u200b\\u2060\\ufeff&&[^\t]]");
 
@@ -138,20 +135,12 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected, Li
       return Optional.empty();
     }
     try {
-      var path = Path.of(name);
-      if (Files.size(path) <= LONGEST_FILE) {
-        var text = SavedText.of(Files.readAllBytes(path));
-        if (text.contains(SavedText.UNDECODED)) {
-          throw refused(key, name + " is not in UTF-8; save the file in UTF-8");
-        }
-        return Optional.of(text);
-      }
-    } catch (AccessDeniedException denied) {
-      throw refused(key, "the user " + System.getProperty("user.name") + " may not read " + name);
-    } catch (IOException | InvalidPathException unreadable) {
-      // The exception below names what is allowed.
+      return Optional.of(TextFile.read(Path.of(name), MAX_FILE_MIB));
+    } catch (InvalidPathException noPath) {
+      throw new ConfigException(key, Allowed.quoted(name), "the path of a file, or empty");
+    } catch (ConfigException unreadable) {
+      throw refused(key, unreadable.getMessage());
     }
-    throw new ConfigException(key, Allowed.quoted(name), "a file in UTF-8 of at most 1 MiB that this process can read");
   }
 
   /** A line of Redis's ACL file: {@code user alice on >secret ~cart:* +@read}. The word {@code user} may be missing. */

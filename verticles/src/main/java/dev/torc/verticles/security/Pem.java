@@ -1,13 +1,8 @@
 package dev.torc.verticles.security;
 
-import dev.torc.verticles.config.file.SavedText;
+import dev.torc.verticles.config.file.TextFile;
 import io.vertx.core.net.impl.pkcs1.PrivateKeyParser;
 import java.io.ByteArrayInputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -34,7 +29,7 @@ final class Pem {
       Pattern.DOTALL);
   private static final String CERTIFICATE = "CERTIFICATE";
   private static final List<String> KEY_KINDS = List.of("RSA", "EC", "EdDSA", "RSASSA-PSS");
-  private static final long LONGEST = 1 << 20;
+  private static final int MAX_FILE_MIB = 1;
 
   private record Block(String kind, String body) {
     private byte[] content() {
@@ -45,19 +40,7 @@ final class Pem {
   private Pem() {}
 
   static String read(Path file) {
-    try {
-      if (Files.size(file) <= LONGEST) {
-        return new String(SavedText.withoutMark(Files.readAllBytes(file)), StandardCharsets.ISO_8859_1);
-      }
-      throw new IllegalArgumentException(file + " is larger than 1 MiB");
-    } catch (NoSuchFileException missing) {
-      throw new IllegalArgumentException(file + " cannot be read: it does not exist", missing);
-    } catch (AccessDeniedException denied) {
-      throw new IllegalArgumentException(file + " cannot be read: the user " + System.getProperty("user.name")
-          + " has no permission for it. Give the file to the user that runs the node", denied);
-    } catch (IOException unreadable) {
-      throw new IllegalArgumentException(file + " cannot be read: " + unreadable.getMessage(), unreadable);
-    }
+    return TextFile.readBytes(file, MAX_FILE_MIB);
   }
 
   /** All certificates of the file, in its order. */

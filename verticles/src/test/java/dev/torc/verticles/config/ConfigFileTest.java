@@ -32,33 +32,34 @@ class ConfigFileTest {
   private Path directory;
   private final List<String> warnings = new ArrayList<>();
 
-  @ParameterizedTest
-  @ValueSource(strings = {"UTF-8", "UTF-16", "UTF-16LE", "UTF-16BE", "UTF-32", "UTF-32LE"})
-  void everyUnicodeEncodingAndLineEndIsRead(String encoding) throws Exception {
-    for (var lineEnd : List.of("\n", "\r\n", "\r")) {
-      for (var mark : List.of("", "\ufeff")) {
-        var config = read((mark + CLEAN.replace("\n", lineEnd)).getBytes(Charset.forName(encoding)));
+  @Test
+  void aByteOrderMarkAndWindowsLineEndsChangeNothing() throws Exception {
+    for (var lineEnd : List.of("\n", "\r\n")) {
+      for (var start : List.of("", "\ufeff", "\ufefftorc.zone = a\n")) {
+        var config = read((start + CLEAN).replace("\n", lineEnd));
         assertThat(config.engine().fsync()).isEqualTo(WriteSync.ALWAYS);
         assertThat(config.data()).isEqualTo(Path.of("/srv/B\u00fcro"));
       }
     }
   }
 
-  @Test
-  void aValueInAnotherEncodingIsRefusedAndACommentIsNot() throws Exception {
-    assertThatThrownBy(() -> read(CLEAN.getBytes(StandardCharsets.ISO_8859_1)))
-        .hasMessage(file() + ": 4: the value is not in UTF-8; save the file in UTF-8");
-    var comment = "# B\u00fcro\ntorc.engine.fsync = always".getBytes(StandardCharsets.ISO_8859_1);
-    assertThat(read(comment).engine().fsync()).isEqualTo(WriteSync.ALWAYS);
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16", "UTF-16LE", "UTF-16BE", "UTF-32"})
+  void anotherEncodingIsRefused(String encoding) {
+    assertThatThrownBy(() -> read(CLEAN.getBytes(Charset.forName(encoding))))
+        .hasMessage(file() + " is not in UTF-8; save the file in UTF-8");
   }
 
-  @ParameterizedTest
-  @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"torc.data = \u201c/srv/x\u201d | \u201c",
-      "torc.data = '/srv/x' | '",
-      "torc.cluster.seeds = [\"a:7001\",\u00a0\u201eb:7001\u201d] | \u201e", "torc.data = \"/srv/x\u201d | \u201d"})
-  void anotherQuotationMarkIsRefusedWithItsLine(String line, String mark) {
-    assertThatThrownBy(() -> read("# it's\n" + line))
-        .hasMessage(file() + ": 2: the quotation mark " + mark + " is not allowed; allowed: \"");
+  @Test
+  void aCommentThatEndsWithCrAloneHidesNoPassword() {
+    assertThatThrownBy(() -> read("torc.name = n1 # first\rtorc.requirepass = x\r"))
+        .hasMessage(file() + " has a line that ends with CR alone; allowed: LF, or CR and LF");
+  }
+
+  @Test
+  void aDirectoryIsRefusedWithTheCause() {
+    assertThatThrownBy(() -> NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(directory))))
+        .hasMessage(directory + " cannot be read: it is no regular file");
   }
 
   @Test
@@ -68,25 +69,20 @@ class ConfigFileTest {
   }
 
   @ParameterizedTest
-  @CsvSource(delimiter = '|', value = {"Torc { engine.fsync = always } | Torc | torc",
-      "torc-node { engine.fsync = always } | torc-node | torc", "trc { engine.fsync = always } | trc | torc",
-      "torc_client_port = 1 | torc_client_port | torc.client.port",
-      "appendfsync = always | appendfsync | torc.engine.fsync",
-      "engine { fsync = always } | engine.fsync | torc.engine.fsync", "fsync = always | fsync | torc.engine.fsync",
-      "engine.fsnyc = always | engine.fsnyc | torc.engine.fsync", "client_port = 1 | client_port | torc.client.port",
-      "port = 1 | port | torc.client.port"})
-  void aSettingOutsideOfTheBlockIsRefusedWithItsLineAndTheRightName(String line, String key, String right) {
+  @CsvSource(delimiter = '|', value = {"Torc { engine.fsync = always } | Torc", "requirepass = x | requirepass",
+      "trc { requirepass = x } | trc", "pasword = x | pasword", "engine { fsync = always } | engine",
+      "port = ${torc.name} | port", "akka { remote = on } | akka"})
+  void aKeyOutsideOfTheBlockIsRefusedWithItsLine(String line, String key) {
     assertThatThrownBy(() -> read("torc.name = n1\n" + line)).isInstanceOf(ConfigException.class)
-        .hasMessage(key + " (" + file() + ": 2) is not a key of Torc; the nearest is " + right);
+        .hasMessage(key + " (" + file() + ": 2) is not a key of Torc; write each setting in the block torc { }");
   }
 
   @Test
-  void aKeyThatASubstitutionRefersToIsAllowedAndAnyOtherIsAWarning() throws Exception {
-    var config = read(
-        "port = 7100\nhosts { a = h1 }\ntorc.client.port = ${port}\ntorc.bind = ${?hosts.a}\nakka { remote = on }");
+  void aKeyThatASubstitutionUsesIsAllowed() throws Exception {
+    var config = read("port = 7100\nhosts { a = h1 }\ntorc.client.port = ${port}\ntorc.bind = ${?hosts.a}");
     assertThat(config.client().port()).isEqualTo(7100);
     assertThat(config.bind()).isEqualTo("h1");
-    assertThat(warnings).containsExactly("akka (" + file() + ": 5) is not a key of Torc, and nothing refers to it");
+    assertThat(warnings).isEmpty();
   }
 
   @Test
@@ -131,18 +127,17 @@ class ConfigFileTest {
   }
 
   @Test
-  void aFileInAnotherEncodingIncludesItsNeighbours() throws Exception {
-    Files.writeString(directory.resolve("more.conf"), "torc.engine.fsync = always");
-    assertThat(read("include \"more.conf\"".getBytes(StandardCharsets.UTF_16)).engine().fsync())
-        .isEqualTo(WriteSync.ALWAYS);
+  void aFileWithAByteOrderMarkIncludesItsNeighbours() throws Exception {
+    Files.writeString(directory.resolve("more.conf"), "\ufefftorc.engine.fsync = no\r\n");
+    assertThat(read("\ufeffinclude \"more.conf\"\r\n").engine().fsync()).isEqualTo(WriteSync.NO);
   }
 
   @ParameterizedTest
-  @CsvSource({"UTF-8, torc.properties", "UTF-16, torc.properties", "UTF-8, TORC.PROPERTIES"})
-  void aFileOfPropertiesIsReadInEveryEncodingAndWithEveryLineEnd(String encoding, String name) throws Exception {
-    for (var lineEnd : List.of("\n", "\r\n", "\r")) {
-      var text = "torc.engine.fsync=always\ntorc.cluster.seeds=a:7001,b:7001\n".replace("\n", lineEnd);
-      var file = Files.write(directory.resolve(name), text.getBytes(Charset.forName(encoding)));
+  @ValueSource(strings = {"torc.properties", "TORC.PROPERTIES"})
+  void aFileOfPropertiesMayHaveAByteOrderMarkAndWindowsLineEnds(String name) throws Exception {
+    for (var lineEnd : List.of("\n", "\r\n")) {
+      var text = "\ufefftorc.engine.fsync=always\ntorc.cluster.seeds=a:7001,b:7001\n".replace("\n", lineEnd);
+      var file = Files.writeString(directory.resolve(name), text);
       var config = NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(file)));
       assertThat(config.engine().fsync()).isEqualTo(WriteSync.ALWAYS);
       assertThat(config.cluster().seeds()).hasSize(2);

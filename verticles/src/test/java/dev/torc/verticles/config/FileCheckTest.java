@@ -28,14 +28,14 @@ class FileCheckTest {
         akka = on
         """);
     assertThat(found.errors()).containsExactlyInAnyOrder(
-        "appendfsync (" + file() + ": 8) is not a key of Torc; the nearest is torc.engine.fsync",
+        "appendfsync (" + file() + ": 8) is not a key of Torc; write each setting in the block torc { }",
+        "akka (" + file() + ": 9) is not a key of Torc; write each setting in the block torc { }",
         "torc.clint.port (" + file() + ": 3) is not a key of Torc; the nearest is torc.client.port",
         "torc.weight = 99 (" + file() + ": 2) is not allowed; allowed: 1 to 16",
         "torc.engine.fsync = never (" + file() + ": 4) is not allowed; allowed: always, everysec, no",
         "torc.cluster.seeds = nowhere (" + file() + ": 5) is not allowed; allowed: host:port with the client port below"
             + " 55536, or host:port@peerPort");
-    assertThat(found.warnings())
-        .containsExactly("akka (" + file() + ": 9) is not a key of Torc, and nothing refers to it");
+    assertThat(found.warnings()).isEmpty();
   }
 
   @Test
@@ -48,7 +48,7 @@ class FileCheckTest {
   void afterAnErrorInTheSyntaxNothingMoreIsRead() throws IOException {
     assertThat(check("torc { weight = 99").errors()).hasSize(1).first().asString().contains(file().toString());
     assertThat(FileCheck.of(directory.resolve("missing")).errors()).hasSize(1).first().asString()
-        .contains("allowed: a file that can be read");
+        .contains("cannot be read: it does not exist");
   }
 
   @Test

@@ -175,7 +175,6 @@ class NodeConfigTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', value = {"torc.client.prot = 1 | torc.client.prot | torc.client.port",
-      "client.port = 1 | client.port | torc.client.port",
       "torc.client = 1 | torc.client | torc.client.cluster-port"})
   void anUnknownKeyIsRefusedWithTheNearest(String text, String key, String nearest) throws Exception {
     Path file = file(text);
@@ -194,7 +193,7 @@ class NodeConfigTest {
   void aFileThatIsMissingOrBrokenIsSaidInOneLine() throws Exception {
     Path missing = directory.resolve("missing.conf");
     assertThatThrownBy(() -> NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(missing))))
-        .hasMessage("--config = " + missing + " is not allowed; allowed: a file that can be read");
+        .hasMessage(missing + " cannot be read: it does not exist");
     Path broken = file("torc { name = \n");
     assertThatThrownBy(() -> NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(broken))))
         .isInstanceOf(ConfigException.class).message().contains("torc.conf").doesNotContain("\n");

@@ -103,10 +103,15 @@ class WrittenPasswordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"%s", "%s\n", "\ufeff%s\r\n", "%s\r", "\n%s\n\n \n"})
-  void aFileGivesItsPasswordInEachEncodingAndWithEachLineEnd(String form) throws IOException {
-    for (var encoding : List.of("UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE")) {
-      assertThat(ofFile(form.formatted("Tr0ub#d\u00f6r"), Charset.forName(encoding))).contains("Tr0ub#d\u00f6r");
-    }
+  void aByteOrderMarkAndLineEndsAreNoPartOfThePasswordInAFile(String form) throws IOException {
+    assertThat(ofFile(form.formatted("Tr0ub#d\u00f6r"), UTF_8)).contains("Tr0ub#d\u00f6r");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'Tr0ubdor'", "\u201cTr0ubdor\u201d"})
+  void otherQuotationMarksDoNotBecomeAPartOfThePassword(String written) {
+    assertThatThrownBy(() -> password("torc.requirepass = " + written))
+        .hasMessageContaining("has the character " + written.charAt(0) + " outside of quotation marks");
   }
 
   @Test
@@ -115,16 +120,16 @@ class WrittenPasswordsTest {
         "has 2 lines", "horse \r\n", "a space before or after", "horse\u200b", "invisible character U+200B")
         .forEach((text, cause) -> assertThatThrownBy(() -> ofFile(text, UTF_8)).hasMessageContaining(cause));
     assertThatThrownBy(() -> ofFile("Tr0ubad\u00f6r", ISO_8859_1)).hasMessageContaining("is not in UTF-8");
+    assertThatThrownBy(() -> ofFile("Tr0ubador", UTF_16LE)).hasMessageContaining("is not in UTF-8");
+    assertThatThrownBy(() -> ofFile("x".repeat((1 << 20) + 1), UTF_8)).hasMessageEndingWith("is larger than 1 MiB");
     assertThatThrownBy(() -> NodeConfig.of(Map.of("requirepass", "\n"))).hasMessageContaining("holds no password");
   }
 
   @Test
   void aByteOrderMarkIsNoPartOfTheFirstUser() throws IOException {
-    for (var encoding : List.of(UTF_8, UTF_16LE)) {
-      var file = Files.writeString(directory.resolve("users"), "\ufeffdefault off\r\n", encoding);
-      assertThat(NodeConfig.of(Map.of("users-file", file.toString())).access().users()).singleElement()
-          .satisfies(user -> assertThat(user.name()).isEqualTo(Bytes.of("default")));
-    }
+    var file = Files.writeString(directory.resolve("users"), "\ufeffdefault off\r\n");
+    assertThat(NodeConfig.of(Map.of("users-file", file.toString())).access().users()).singleElement()
+        .satisfies(user -> assertThat(user.name()).isEqualTo(Bytes.of("default")));
   }
 
   private Optional<String> password(String text) throws IOException {

@@ -29,10 +29,16 @@ class PemTest {
 
   @Test
   void aByteOrderMarkIsNoPartOfASecret() throws IOException {
-    for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-      var file = Files.writeString(directory.resolve("secret"), "\ufeff0123456789abcdef\r\n", encoding);
-      assertThat(new Secrets(List.of(), Optional.of(file)).current()).containsExactly("0123456789abcdef");
-    }
+    var file = Files.writeString(directory.resolve("secret"), "\ufeff0123456789abcdef\r\n");
+    assertThat(new Secrets(List.of(), Optional.of(file)).current()).containsExactly("0123456789abcdef");
+  }
+
+  @Test
+  void aSecretKeepsItsBytesAndOneInUtf16IsRefused() throws IOException {
+    var file = Files.writeString(directory.resolve("secret"), "0123456789abcde\u00f6", StandardCharsets.ISO_8859_1);
+    assertThat(new Secrets(List.of(), Optional.of(file)).current()).containsExactly("0123456789abcde\u00f6");
+    Files.writeString(file, "\ufeff0123456789abcdef", StandardCharsets.UTF_16LE);
+    assertThatThrownBy(() -> new Secrets(List.of(), Optional.of(file))).hasMessageContaining("is not in UTF-8");
   }
 
   private static Path file(String name) {

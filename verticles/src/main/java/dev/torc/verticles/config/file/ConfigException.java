@@ -30,6 +30,12 @@ public final class ConfigException extends IllegalArgumentException {
         oneLine(key + " (" + place + ") is not a key of Torc; the nearest is " + nearest));
   }
 
+  /** A key that stands beside the block {@code torc}. */
+  static ConfigException outside(String key, String place) {
+    return new ConfigException(key, "",
+        oneLine(key + " (" + place + ") is not a key of Torc; write each setting in the block torc { }"));
+  }
+
   private static String oneLine(String text) {
     return text.replaceAll("[\\s\\p{Cntrl}]+", " ").strip();
   }

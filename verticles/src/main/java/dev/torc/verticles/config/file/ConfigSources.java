@@ -2,9 +2,6 @@ package dev.torc.verticles.config.file;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigIncludeContext;
-import com.typesafe.config.ConfigIncluder;
-import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
@@ -30,6 +27,7 @@ import java.util.function.Consumer;
  */
 public record ConfigSources(Map<String, String> flags, Map<String, String> environment, Optional<Path> file,
     Set<String> omitted, Consumer<String> warnings) {
+  private static final int MAX_FILE_MIB = 64;
 
   public ConfigSources(Map<String, String> flags, Map<String, String> environment, Optional<Path> file,
       Consumer<String> warnings) {
@@ -60,7 +58,7 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
     Config given = fromFlags(known).withFallback(fromEnvironment(known)).withFallback(written);
     try {
       Config resolved = given.withFallback(defaults).resolve();
-      new OutsideKeys(known, written, resolved).check(warnings);
+      KnownKeys.checkOutside(written);
       known.check(resolved);
       checkSecrets(written, resolved);
       return new Settings(resolved, warnings);
@@ -77,7 +75,7 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
       }
       var value = resolved.getValue(key);
       Optional.ofNullable(value.origin().filename()).map(Path::of).filter(other -> !file.equals(Optional.of(other)))
-          .ifPresent(included -> checkSecrets(included, ConfigText.read(included).text()));
+          .ifPresent(included -> checkSecrets(included, text(included)));
       if ((value.unwrapped().equals("") || value.unwrapped().equals(List.of())) && isMeant(key, written)) {
         warnings
             .accept(key + " is empty, although the file gives it a value; an environment variable is empty or missing");
@@ -107,7 +105,7 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
         ? "has ${...}, and there is no variable of that name"
         : "cannot be read";
     return origin.map(ConfigOrigin::filename).map(Path::of).or(() -> file).filter(Files::isRegularFile)
-        .flatMap(path -> new WrittenSecrets(path, ConfigText.read(path).text())
+        .flatMap(path -> new WrittenSecrets(path, text(path))
             .hiding(origin.map(ConfigOrigin::lineNumber).orElse(-1), cause))
         .orElseGet(() -> ConfigException.line(String.valueOf(wrong.getMessage())));
   }
@@ -148,18 +146,19 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
       return ConfigFactory.empty();
     }
     Path path = file.get();
-    var text = ConfigText.read(path);
-    checkSecrets(path, text.text());
+    var text = text(path);
+    checkSecrets(path, text);
     try {
-      Config written = text.isPlain()
+      // HOCON skips a byte order mark, and needs the file to find included ones. Properties do neither.
+      Config written = options(path).getSyntax() == ConfigSyntax.CONF
           ? ConfigFactory.parseFile(path.toFile(), options(path))
-          : parsed(path, text.text());
+          : ConfigFactory.parseString(text, options(path).setOriginDescription(path.toString()));
       if (written.isEmpty() && written.root().isEmpty()) {
         warnings.accept(path + " holds no settings");
       }
       return written;
     } catch (com.typesafe.config.ConfigException wrong) {
-      throw RedisConf.refusal(path.toString(), text.text()).orElseGet(() -> refusal(wrong));
+      throw RedisConf.refusal(path.toString(), text).orElseGet(() -> refusal(wrong));
     }
   }
 
@@ -169,22 +168,16 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
     return ConfigParseOptions.defaults().setSyntax(isProperties ? ConfigSyntax.PROPERTIES : ConfigSyntax.CONF);
   }
 
-  private static Config parsed(Path path, String text) {
-    return ConfigFactory.parseString(text, options(path).setOriginDescription(path.toString())
-        .prependIncluder(new Neighbours(path.toAbsolutePath().getParent())));
-  }
-
-  /** Files that a file includes by their names stand beside it. */
-  private record Neighbours(Path directory) implements ConfigIncluder {
-    @Override
-    public ConfigIncluder withFallback(ConfigIncluder fallback) {
-      return this;
+  private static String text(Path path) {
+    // The file is read several times, so a pipe would seem empty.
+    if (Files.exists(path) && !Files.isRegularFile(path)) {
+      throw TextFile.unreadable(path, "it is no regular file");
     }
-
-    @Override
-    public ConfigObject include(ConfigIncludeContext context, String what) {
-      return ConfigFactory.parseFileAnySyntax(directory.resolve(what).toFile(),
-          ConfigParseOptions.defaults().setAllowMissing(context.parseOptions().getAllowMissing())).root();
+    var text = TextFile.read(path, MAX_FILE_MIB).replace("\r\n", "\n");
+    // For HOCON, CR ends no line. So a comment would hide the settings after it.
+    if (text.stripTrailing().contains("\r")) {
+      throw ConfigException.line(path + " has a line that ends with CR alone; allowed: LF, or CR and LF");
     }
+    return text;
   }
 }

@@ -1,6 +1,8 @@
 package dev.torc.verticles.config.file;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigUtil;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Map;
@@ -8,10 +10,12 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** The keys that the defaults name. There are no others. */
 record KnownKeys(SortedSet<String> keys) {
+  private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\{\\??([^}]+)}");
 
   static KnownKeys of(Config defaults) {
     var keys = new TreeSet<String>();
@@ -32,6 +36,21 @@ record KnownKeys(SortedSet<String> keys) {
         throw ConfigException.unknown(key, entry.getValue().origin().description(), nearest(key));
       }
     });
+  }
+
+  /** Refuses a key beside the block {@code torc} that no substitution uses, because the node would start without it. */
+  static void checkOutside(Config file) {
+    for (String key : new TreeSet<>(file.root().keySet())) {
+      if (!key.equals("torc") && !isSubstituted(key, file)) {
+        throw ConfigException.outside(ConfigUtil.joinPath(key), file.root().get(key).origin().description());
+      }
+    }
+  }
+
+  private static boolean isSubstituted(String key, Config file) {
+    String others = file.root().withoutKey(key).render(ConfigRenderOptions.concise());
+    return SUBSTITUTION.matcher(others).results()
+        .anyMatch(reference -> ConfigUtil.splitPath(reference.group(1).strip()).getFirst().equals(key));
   }
 
   /** The key that a name without {@code torc} differs from in letter case, in separators or by a typing error. */
@@ -68,7 +87,7 @@ record KnownKeys(SortedSet<String> keys) {
   }
 
   /** Levenshtein's: letters to insert, delete or replace. */
-  static int distance(String left, String right) {
+  private static int distance(String left, String right) {
     int[] row = IntStream.rangeClosed(0, right.length()).toArray();
     for (int i = 1; i <= left.length(); i++) {
       int diagonal = row[0];

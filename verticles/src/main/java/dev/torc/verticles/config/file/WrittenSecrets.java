@@ -67,12 +67,13 @@ record WrittenSecrets(Path file, String text) {
     }
   }
 
-  /** Whether a bracket belongs to the value, because it begins no list or ends no block. */
+  /** Whether a mark belongs to the value: a bracket that begins no list or ends no block, or a false quotation mark. */
   private boolean isStray(String key, Matcher part, boolean isWithin) {
     return switch (part.group()) {
       case "[" -> isWithin || key.equals("requirepass")
           && !text.substring(part.end()).lines().findFirst().orElse("").contains("]");
       case "}" -> isWithin && count('{') < count('}');
+      case "'", "\u2018", "\u2019", "\u201a", "\u201c", "\u201d", "\u201e", "\u00ab", "\u00bb" -> !isWithin;
       default -> false;
     };
   }

@@ -1,7 +1,6 @@
 /**
- * The sources of the configuration: flags, environment variables, the file and the defaults. Files are read in any
- * encoding and with any line end; a key that is misspelt or outside the block {@code torc} is refused or named in a
- * warning.
+ * The sources of the configuration: flags, environment variables, the file and the defaults. Files are in UTF-8. A key
+ * that is misspelt or outside the block {@code torc} is refused.
  *
  * <p>
  * Read first: {@link dev.torc.verticles.config.file.ConfigSources}, {@link dev.torc.verticles.config.file.Settings}.
