@@ -116,7 +116,6 @@ class KvCommandParsingTest {
 
   static Stream<Arguments> topologies() {
     return Stream.of(of("KV.TOPOLOGY", topology(KvCommand.TopologyVerb.SHOW, "", 0, false)),
-        of("KV.TOPOLOGY show", topology(KvCommand.TopologyVerb.SHOW, "", 0, false)),
         of("KV.TOPOLOGY LEAVE n4", topology(KvCommand.TopologyVerb.LEAVE, "n4", 0, false)),
         of("kv.topology remove n4 force", topology(KvCommand.TopologyVerb.REMOVE, "n4", 0, true)),
         of("KV.TOPOLOGY CANCEL n4", topology(KvCommand.TopologyVerb.CANCEL, "n4", 0, false)),

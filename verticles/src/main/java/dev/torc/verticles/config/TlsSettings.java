@@ -106,12 +106,11 @@ public record TlsSettings(int port, ClusterPort clusterPort, Optional<Certificat
     return port;
   }
 
-  /** Redis writes yes in place of required. */
   private static Demand demand(Settings settings) {
     return switch (settings.text(CLIENTS).toLowerCase(Locale.ROOT)) {
-      case "no", "false", "off" -> Demand.NO;
+      case "no" -> Demand.NO;
       case "optional" -> Demand.OPTIONAL;
-      case "required", "yes", "true", "on" -> Demand.REQUIRED;
+      case "required" -> Demand.REQUIRED;
       default -> throw new ConfigException(CLIENTS, settings.text(CLIENTS), "no, optional or required");
     };
   }

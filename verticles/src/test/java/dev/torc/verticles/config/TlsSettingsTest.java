@@ -54,7 +54,7 @@ class TlsSettingsTest {
       "tls.port=auto,tls.cert-file=nowhere.pem | torc.tls: nowhere.pem cannot be read: it does not exist",
       "tls.port=auto,tls.key-file=src/test/resources/pem/rsa.pem | does not belong to the first certificate",
       "tls.port=auto,tls.auth-clients=required | torc.tls.ca-cert-file: it is empty",
-      "tls.port=auto,tls.auth-clients=maybe | no, optional or required",
+      "tls.port=auto,tls.auth-clients=yes | no, optional or required",
       "tls.port=auto,tls.auth-clients-user=cn | with torc.tls.auth-clients only",
       "tls.peers=required,tls.ca-cert-file=src/test/resources/pem/ec-certificate.pem | needs a secret for gossip",
       "cluster.secret-file=x | x cannot be read: it does not exist",

@@ -33,7 +33,7 @@ public final class TopologyParsing {
     boolean isForced = rest.size() == expected + 1 && rest.getLast().isWord("FORCE");
     Words.refuseIf(rest.size() != expected && !isForced, Errors.SYNTAX);
     return switch (verb) {
-      case SHOW -> new Topology(verb, Bytes.EMPTY, 0, false);
+      case SHOW -> throw Words.syntax();
       case ACCEPTLOSS -> new Topology(verb, Bytes.EMPTY, 0, isForced);
       case RECOVER -> new Topology(verb, expected == 0 ? Bytes.EMPTY : rest.getFirst(), 0, isForced);
       case LEAVE, REMOVE, CANCEL, PLACEMENT, CANSTOP -> new Topology(verb, rest.getFirst(), 0, isForced);
