@@ -1,10 +1,9 @@
-// What limits commands besides their cost: the placement, single threads, the syncs of other keys, and Java's compiler.
+// The CPU time of the busiest node, as a cluster gets more nodes.
 'use strict';
 const fs = require('node:fs');
-const { Node, enterNamespace, settle } = require('./faults');
-const { findClients, redisBenchmark, workload } = require('./load');
+const { redisBenchmark } = require('./load');
 const { Failure, cpuMicros, nowSeconds, sum } = require('./processes');
-const { ask, freePorts, printHeading, start, startAll } = require('./servers');
+const { printHeading, start } = require('./servers');
 const { Table, inRounds } = require('./table');
 
 const WARM_UP_OF_A_NODE = 4_000;
@@ -16,8 +15,6 @@ const COMMANDS = {
   transfer: ['EVAL', "redis.call('decr', KEYS[1]) return redis.call('incr', KEYS[2])", 2, 'a:__rand_int__', 'a:__rand_int__'],
 };
 const BUSIEST = 'busiest node, µs';
-const THREADS = { 'ledger %': 'torc-ledger', 'sync %': 'torc-sync', 'shard %': 'torc-shard', 'executor %': 'torc-executor',
-  'event loop %': 'vert.x-event', 'any thread %': '' };
 /**
  * The zones and the names of the clusters. Two clusters of three share nothing but the machine. So they show the best
  * result that six nodes can have on it.
@@ -87,73 +84,6 @@ async function scaleOut(options) {
   table.print();
 }
 
-/** Each node runs as on 16 cores. The table has the greatest share of each kind of thread on any node. */
-async function manyCores(options) {
-  findClients();
-  process.env.TORC_JAVA_OPTS = `-XX:ActiveProcessorCount=16 ${process.env.TORC_JAVA_OPTS ?? ''}`;
-  // With less, the nodes start fewer threads.
-  process.env.TORC_MEMORY ??= '12GiB';
-  const table = new Table();
-  for (const server of await startAll(options)) {
-    for (let round = 1 - options.warmUps; round <= options.rounds; round++) {
-      for (const test of options.tests) {
-        const before = new Map(server.pids.flatMap(threadsWithoutCompiler).map(({ id, micros }) => [id, micros]));
-        const figures = await workload(server, test, options.seconds, { CLIENTS: options.connections });
-        for (const threads of server.pids.map(threadsWithoutCompiler)) {
-          const spent = threads.map(({ id, name, micros }) => ({ name, micros: micros - (before.get(id) ?? 0) }));
-          for (const [kind, prefix] of Object.entries(THREADS)) {
-            const most = Math.max(0, ...spent.filter(({ name }) => name.startsWith(prefix)).map(({ micros }) => micros));
-            figures[kind] = Math.max(figures[kind] ?? 0, 100 * most / sum(spent.map(({ micros }) => micros)));
-          }
-        }
-        (round > 0 ? table : new Table()).add({ server: server.name, test }, figures);
-      }
-    }
-  }
-  table.print();
-}
-
-async function firstMinute(options) {
-  findClients();
-  await printHeading(options);
-  const table = new Table();
-  for (const name of options.servers) {
-    const begin = nowSeconds();
-    const server = await start(name, options);
-    const figures = { 'start s': nowSeconds() - begin };
-    for (let round = 1; round <= options.rounds; round++) {
-      figures[`to ${round * options.seconds} s`] = (await workload(server, 'bullmq', options.seconds))['ops/s'];
-    }
-    table.add({ server: name }, figures);
-    await server.down();
-  }
-  table.print();
-}
-
-/** One reader asks each node in turn, beside four writers of other keys. The table has the slowest node. */
-async function slowSync(options) {
-  findClients();
-  await enterNamespace(() => printHeading(options));
-  const ports = await freePorts(options, 3);
-  const nodes = ports.map((_, index) => new Node(index, ports, options.torcArgs.split(/\s+/).filter(Boolean)));
-  nodes.forEach(node => node.start(options.former ? `${options.former}/deploy/torc` : undefined));
-  await settle(nodes);
-  await Promise.all([ask(ports[0], 'SET', 'string', 1), ask(ports[0], 'HSET', 'hash', 'field', 1)]);
-  nodes.forEach(node => node.suffer('m'));
-  workload({ ports }, 'session', 86_400, { CLIENTS: 4 }).catch(() => {});
-  const table = new Table();
-  for (let round = 1 - options.warmUps; round <= options.rounds; round++) {
-    for (const words of [['GET', 'string'], ['HGET', 'hash', 'field']]) {
-      const rates = [];
-      for (const port of ports) {
-        rates.push((await redisBenchmark({ port, requests: options.requests, connections: 1, keys: 1 }, words))['ops/s']);
-      }
-      (round > 0 ? table : new Table()).add({ test: words[0] }, { 'mean µs': 1e6 / Math.min(...rates) });
-    }
-  }
-  table.compare('mean µs', 'GET', () => ({ test: 'GET' })).print();
-}
-
 module.exports = {
   'scale-out': {
     about: 'the CPU time of the busiest of three and of six nodes for one operation. Each node has all --connections',
@@ -162,24 +92,5 @@ module.exports = {
     options: { servers: ['3', '6-in-zones', 'twice-3'], former: '', tests: Object.keys(COMMANDS), connections: 200,
       requests: 36_000, keys: 1_000_000, rounds: 3, 'warm-ups': 1 },
     run: scaleOut,
-  },
-  'many-cores': {
-    about: "the share of the busiest threads in a node's CPU time, with the threads of 16 cores",
-    servers: ['torc3', 'former3'],
-    tests: ['session', 'sliding-window', 'multi-of-10'],
-    options: { servers: ['torc3'], former: '', tests: ['session', 'sliding-window'], connections: 96, rounds: 3,
-      'warm-ups': 6, seconds: 4 },
-    run: manyCores,
-  },
-  'first-minute': {
-    about: 'BullMQ jobs a second on nodes that have just started',
-    servers: ['torc1', 'torc3', 'former1', 'former3'],
-    options: { servers: ['torc3'], former: '', rounds: 16, seconds: 5 },
-    run: firstMinute,
-  },
-  'slow-sync': {
-    about: 'GET and HGET beside writers, if each sync takes 2 ms. It needs root and gcc',
-    options: { former: '', rounds: 3, 'warm-ups': 5, requests: 1000 },
-    run: slowSync,
   },
 };

@@ -1,5 +1,5 @@
 // Preloaded into a node by the benchmark sick-node. The first byte of the file SICK_FILE names the present fault:
-// s and m slow syncs, h hung syncs, e failing syncs, f a full disk, a and b a clock that is an hour ahead or behind.
+// s slow syncs, h hung syncs, e failing syncs, f a full disk, a and b a clock that is an hour ahead or behind.
 // Each socket gets the mark SICK_MARK, by which nft knows the node's packets.
 // If SICK_SYNC_MICROS is above 0, each sync takes this time and leaves the real disk out.
 #define _GNU_SOURCE
@@ -28,7 +28,6 @@ __attribute__((constructor)) static void map_fault(void) {
 
 static int sync_fails(void) {
   if (*fault == 's') usleep(100000);
-  if (*fault == 'm') usleep(2000);
   while (*fault == 'h') usleep(10000);
   return *fault == 'e' && (errno = EIO);
 }

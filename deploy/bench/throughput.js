@@ -1,13 +1,10 @@
 // The benchmarks whose clients send as fast as the server answers.
 'use strict';
-const { randomUUID } = require('node:crypto');
-const { once } = require('node:events');
 const fs = require('node:fs');
 const http = require('node:http');
-const net = require('node:net');
-const { fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, withCpu, workload } = require('./load');
-const { Failure, memoryMib, nowSeconds, output, sum, until, work } = require('./processes');
-const { PATIENT, SERVERS, TLS_ABOVE, TORC, ask, metric, printHeading, start, startAll } = require('./servers');
+const { fill, findClients, fullSpeed, key, load, withCpu, workload } = require('./load');
+const { Failure, memoryMib, nowSeconds, output, until, work } = require('./processes');
+const { PATIENT, SERVERS, TLS_ABOVE, TORC, ask, printHeading, start, startAll } = require('./servers');
 const { Table, inRounds } = require('./table');
 
 const CPU = 'CPU µs';
@@ -186,61 +183,6 @@ async function workloads(options) {
     .compare('ops/s', 'former', formerRelease).compare(CPU, 'former CPU', formerRelease).print();
 }
 
-// hot-keys
-
-/** Each node has a redis-benchmark for the one key, and another one for random keys. Latencies are the greatest. */
-async function runHot(server, options, test, percent) {
-  const steps = async () => sum(await Promise.all(server.ports.map(port => metric(port, 'torc_storage_steps_total'))));
-  const parts = combinations(server.ports, [[percent, 1], [100 - percent, options.keys]].filter(([share]) => share > 0))
-    .map(([port, [share, keys]]) => {
-      const part = all => Math.max(1, Math.round(all * share / 100 / server.ports.length));
-      return { port, keys, requests: part(options.requests), connections: part(options.connections) };
-    });
-  const requests = sum(parts.map(part => part.requests));
-  const before = await steps();
-  const figures = await withCpu(server, () => requests, async () => {
-    const all = await Promise.all(parts.map(part => redisBenchmark(part, ['-d', options.bytes, '-t', test])));
-    const most = column => Math.max(...all.map(each => each[column]));
-    const seconds = Math.max(...all.map((each, i) => parts[i].requests / each['ops/s']));
-    return { 'ops/s': requests / seconds, 'p50 ms': most('p50 ms'), 'p99 ms': most('p99 ms') };
-  });
-  return { ...figures, 'steps of the stores': (await steps() - before) / requests };
-}
-
-async function hotKeys(options) {
-  await printHeading(options);
-  const server = await start('torc3', options, { torc: PATIENT });
-  await fill(server, options.keys, options.bytes);
-  const table = await inRounds(new Table(), options, async results => {
-    for (const [test, percent] of combinations(['get', 'set'], [0, options.percent])) {
-      results.add({ test, keys: percent ? 'one' : 'many' }, await runHot(server, options, test, percent));
-    }
-  });
-  ['ops/s', CPU].forEach(column => table.compare(column, 'many', () => ({ keys: 'many' })));
-  table.print();
-}
-
-/** Each of five nodes has a client that reads the same key. */
-async function hotReads(options) {
-  await printHeading(options);
-  const server = await start('torc5', options, { torc: PATIENT });
-  await ask(server.ports[0], 'SET', 'hot', VALUE);
-  const steps = async () => sum(await Promise.all(server.ports.map(port => metric(port, 'torc_storage_steps_total'))));
-  const requests = Math.ceil(options.requests / server.ports.length);
-  (await inRounds(new Table(), options, async results => {
-    for (const words of ['LEVEL QUORUM', 'LEVEL ONE', 'LEVEL ONE MAXSTALE 100']) {
-      const before = await steps();
-      const figures = await withCpu(server, () => options.requests, async () => {
-        await Promise.all(server.ports.map(port =>
-          redisBenchmark({ port, requests, connections: 1, keys: 1 }, ['KV.GET', 'hot', ...words.split(' ')])));
-        return {};
-      });
-      results.add({ 'KV.GET': words },
-        { ...figures, 'steps of the stores for 1,000': 1000 * (await steps() - before) / options.requests });
-    }
-  })).print();
-}
-
 // large-data
 
 async function secondsUntilFirstAnswer(server) {
@@ -278,47 +220,6 @@ async function largeData(options) {
   gets.compare(CPU, `${options.keys[0]} keys`, () => ({ keys: options.keys[0] })).print();
 }
 
-// strangers
-
-/** Each connection sends the first half of an AUTH. */
-async function openStrangers(port, count) {
-  const sockets = [];
-  while (sockets.length < count) {
-    const socket = net.connect(port, '127.0.0.1');
-    await once(socket, 'connect').catch(error => {
-      throw new Failure(`connection ${sockets.length + 1} of ${count} failed: ${error.code}; check ulimit -Hn`);
-    });
-    socket.write('*2\r\n$4\r\nAUTH\r\n$64\r\nabc');
-    sockets.push(socket);
-  }
-  return sockets;
-}
-
-async function strangers(options) {
-  await printHeading(options);
-  const password = process.env.TORC_REQUIREPASS = process.env.REDISCLI_AUTH = randomUUID();
-  const server = await start('torc1', options, {
-    torc: ['client.login-timeout=0', 'client.command-timeout=0', `client.max-clients=${options.strangers + 500}`]
-      .flatMap(setting => ['--set', setting]),
-  });
-  const gets = () => fullSpeed(server, { ...options, keys: 100_000, connections: 50 }, ['-a', password, '-t', 'get']);
-  const table = new Table();
-  const phase = async name => {
-    const figures = await gets();
-    await output([await jdk('jcmd'), server.pids[0], 'GC.run']);
-    const heap = (await ask(server.ports[0], 'INFO', 'memory')).match(/used_memory_heap:(\d+)/)[1];
-    table.add({ phase: name },
-      { ...figures, 'heap MiB': heap / 2 ** 20, 'memory MiB': memoryMib(server.pids, 'VmRSS') });
-  };
-  await gets();
-  await phase('before');
-  const sockets = await openStrangers(server.ports[0], options.strangers);
-  await phase(`${options.strangers} strangers`);
-  sockets.forEach(socket => socket.destroy());
-  await phase('after');
-  table.print();
-}
-
 const others = { former: '', 'redis-args': '' };
 
 module.exports = {
@@ -351,26 +252,11 @@ module.exports = {
       connections: [24], ...others,
     },
   },
-  'hot-keys': {
-    about: 'load on one key of three nodes, beside the same load on many keys',
-    run: hotKeys,
-    options: { percent: 90, rounds: 5, 'warm-ups': 2, requests: 100_000, keys: 100_000, bytes: 100, connections: 50 },
-  },
-  'hot-reads': {
-    about: 'the storage steps for reads of one key through five nodes, with and without a bound on the age',
-    run: hotReads,
-    options: { rounds: 1, 'warm-ups': 1, requests: 30_000 },
-  },
   'large-data': {
     about: 'GETs, memory, disk and the start of one node with few and with many keys',
     run: largeData,
     options: {
       keys: [1_000_000, 50_000_000], pipelines: [1, 16], rounds: 1, 'warm-ups': 2, requests: 300_000, connections: 50,
     },
-  },
-  strangers: {
-    about: 'GETs and memory of a node with connections that never log in',
-    run: strangers,
-    options: { strangers: 10_000, requests: 200_000 },
   },
 };
