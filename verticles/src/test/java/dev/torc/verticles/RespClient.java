@@ -1,9 +1,9 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.environment.RespFrame;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import javax.net.SocketFactory;
 
 /**
@@ -27,11 +28,11 @@ public final class RespClient implements AutoCloseable {
   private static final int PATIENCE_MILLIS = 60_000;
 
   private final Socket socket;
-  private final DataInputStream in;
+  private final InputStream in;
 
   private RespClient(Socket socket) throws IOException {
     this.socket = socket;
-    this.in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), 1 << 16));
+    this.in = new BufferedInputStream(socket.getInputStream(), 1 << 16);
   }
 
   public static RespClient to(int port) {
@@ -126,16 +127,23 @@ public final class RespClient implements AutoCloseable {
   }
 
   public String read() {
-    String line = line();
-    String rest = line.substring(1);
-    return switch (line.charAt(0)) {
-      case '$' -> rest.equals("-1") ? "nil" : "'" + bulk(rest) + "'";
-      case '=' -> "='" + bulk(rest).substring(4) + "'";
+    try {
+      return shown(RespFrame.read(in));
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
+  private static String shown(RespFrame frame) {
+    String items = frame.items().stream().map(RespClient::shown).collect(Collectors.joining(", "));
+    return switch (frame.type()) {
+      case '$' -> frame.isNil() ? "nil" : "'" + frame.body() + "'";
+      case '=' -> "='" + frame.body().substring(4) + "'";
       case '_' -> "null";
-      case '*' -> rest.equals("-1") ? "nil[]" : "[" + items(Integer.parseInt(rest)) + "]";
-      case '>' -> ">[" + items(Integer.parseInt(rest)) + "]";
-      case '%' -> "{" + items(2 * Integer.parseInt(rest)) + "}";
-      default -> line;
+      case '*' -> frame.isNil() ? "nil[]" : "[" + items + "]";
+      case '>', '~' -> frame.type() + "[" + items + "]";
+      case '%' -> "{" + items + "}";
+      default -> frame.type() + frame.rest();
     };
   }
 
@@ -152,33 +160,6 @@ public final class RespClient implements AutoCloseable {
 
   public int localPort() {
     return socket.getLocalPort();
-  }
-
-  private String items(int count) {
-    return String.join(", ", read(count));
-  }
-
-  private String bulk(String length) {
-    try {
-      var bytes = in.readNBytes(Integer.parseInt(length));
-      in.readNBytes(2);
-      return new String(bytes, StandardCharsets.ISO_8859_1);
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-  }
-
-  private String line() {
-    var line = new ByteArrayOutputStream();
-    try {
-      for (int b = in.readUnsignedByte(); b != '\r'; b = in.readUnsignedByte()) {
-        line.write(b);
-      }
-      in.readUnsignedByte();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
-    return line.toString(StandardCharsets.ISO_8859_1);
   }
 
   @Override

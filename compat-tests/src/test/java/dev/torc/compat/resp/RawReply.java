@@ -1,25 +1,26 @@
 package dev.torc.compat.resp;
 
+import dev.torc.cluster.environment.RespFrame;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A reply as it is on the wire, with one char for each byte, read as Torc's own type. */
 public final class RawReply {
-  private final String raw;
-  private int at;
-
-  private RawReply(String raw) {
-    this.raw = raw;
-  }
+  private RawReply() {}
 
   public static RespValue parse(String raw) {
-    return new RawReply(raw).next();
+    try {
+      return value(RespFrame.read(new ByteArrayInputStream(raw.getBytes(StandardCharsets.ISO_8859_1))));
+    } catch (IOException incomplete) {
+      throw new UncheckedIOException(incomplete);
+    }
   }
 
   public static String write(RespValue value, RespVersion version) {
@@ -32,17 +33,10 @@ public final class RawReply {
     return Bytes.of(text.getBytes(StandardCharsets.ISO_8859_1));
   }
 
-  private String line() {
-    int end = raw.indexOf("\r\n", at);
-    var line = raw.substring(at, end);
-    at = end + 2;
-    return line;
-  }
-
-  private RespValue next() {
-    var line = line();
-    var rest = line.substring(1);
-    return switch (line.charAt(0)) {
+  private static RespValue value(RespFrame frame) {
+    var rest = frame.rest();
+    var items = frame.items().stream().map(RawReply::value).toList();
+    return switch (frame.type()) {
       case '+' -> RespValue.simple(bytes(rest).text());
       case '-' -> RespValue.error(bytes(rest).text());
       case ':' -> RespValue.integer(Long.parseLong(rest));
@@ -51,25 +45,11 @@ public final class RawReply {
           ? rest.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY
           : Double.parseDouble(rest));
       case '_' -> RespValue.NIL;
-      case '$' -> rest.equals("-1") ? RespValue.NIL : bulk(Integer.parseInt(rest));
-      case '*' -> rest.equals("-1") ? RespValue.NIL_ARRAY : RespValue.array(items(Integer.parseInt(rest)));
-      case '~' -> new RespValue.SetReply(items(Integer.parseInt(rest)));
-      case '%' -> new RespValue.MapReply(items(2 * Integer.parseInt(rest)));
-      default -> throw new IllegalArgumentException("no reply: " + line);
+      case '$' -> frame.isNil() ? RespValue.NIL : RespValue.bulk(bytes(frame.body()));
+      case '*' -> frame.isNil() ? RespValue.NIL_ARRAY : RespValue.array(items);
+      case '~' -> new RespValue.SetReply(items);
+      case '%' -> new RespValue.MapReply(items);
+      default -> throw new IllegalArgumentException("no reply: " + frame.type() + rest);
     };
-  }
-
-  private RespValue bulk(int size) {
-    var text = raw.substring(at, at + size);
-    at += size + 2;
-    return RespValue.bulk(bytes(text));
-  }
-
-  private List<RespValue> items(int count) {
-    var items = new ArrayList<RespValue>();
-    for (int i = 0; i < count; i++) {
-      items.add(next());
-    }
-    return items;
   }
 }

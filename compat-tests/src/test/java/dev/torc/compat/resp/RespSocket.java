@@ -1,7 +1,7 @@
 package dev.torc.compat.resp;
 
+import dev.torc.cluster.environment.RespFrame;
 import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -11,7 +11,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * A client that implements only the protocol, so that a test controls the exact bytes. A simple string and a bulk
@@ -91,43 +91,12 @@ public final class RespSocket implements AutoCloseable {
 
   /** @throws UncheckedIOException at the end of the stream, or if nothing comes in time */
   public Object read() {
-    try {
-      String line = line();
-      String rest = line.substring(1);
-      return switch (line.charAt(0)) {
-        case '+', ',', '(' -> rest;
-        case '-' -> new ErrorReply(rest);
-        case ':' -> Long.parseLong(rest);
-        case '#' -> rest.equals("t");
-        case '_' -> null;
-        case '$' -> bulk(Integer.parseInt(rest));
-        case '=' -> bulk(Integer.parseInt(rest)).substring(4);
-        case '*', '~', '>' -> array(Integer.parseInt(rest));
-        case '%' -> array(2 * Integer.parseInt(rest));
-        default -> throw new IOException("not a reply: " + line);
-      };
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
+    return plain(frame());
   }
 
   /** The next reply as it is on the wire, with one char for each byte. */
   public String readRaw() {
-    try {
-      String line = line();
-      var raw = new StringBuilder(line).append("\r\n");
-      if ("$=".indexOf(line.charAt(0)) >= 0 && !line.equals("$-1")) {
-        raw.append(bulk(Integer.parseInt(line.substring(1)))).append("\r\n");
-      } else if ("*%~>".indexOf(line.charAt(0)) >= 0) {
-        int items = Integer.parseInt(line.substring(1)) * (line.charAt(0) == '%' ? 2 : 1);
-        for (int i = 0; i < items; i++) {
-          raw.append(readRaw());
-        }
-      }
-      return raw.toString();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
+    return frame().raw();
   }
 
   /** The next reply, which must be an error. */
@@ -135,39 +104,33 @@ public final class RespSocket implements AutoCloseable {
     return read() instanceof ErrorReply error ? error.text() : "no error";
   }
 
-  private List<Object> array(int size) {
-    if (size < 0) {
-      return null;
+  private RespFrame frame() {
+    try {
+      return RespFrame.read(in);
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
     }
-    var items = new ArrayList<Object>(size);
-    for (int i = 0; i < size; i++) {
-      items.add(read());
-    }
-    return items;
   }
 
-  private String bulk(int size) throws IOException {
-    if (size < 0) {
-      return null;
-    }
-    byte[] bytes = in.readNBytes(size + 2);
-    if (bytes.length < size + 2) {
-      throw new EOFException("in a bulk string");
-    }
-    return new String(bytes, 0, size, StandardCharsets.ISO_8859_1);
+  private static Object plain(RespFrame frame) {
+    return switch (frame.type()) {
+      case '+', ',', '(' -> frame.rest();
+      case '-' -> new ErrorReply(frame.rest());
+      case ':' -> Long.parseLong(frame.rest());
+      case '#' -> frame.rest().equals("t");
+      case '_' -> null;
+      case '$' -> frame.body();
+      case '=' -> frame.body().substring(4);
+      case '*', '~', '>', '%' -> frame.isNil()
+          ? null
+          : frame.items().stream().map(RespSocket::plain).collect(Collectors.toCollection(ArrayList::new));
+      default -> throw new UncheckedIOException(new IOException("not a reply: " + frame.type() + frame.rest()));
+    };
   }
 
   /** The next line as it is on the wire, without its end. */
   public String line() throws IOException {
-    var line = new StringBuilder();
-    for (int next = in.read(); next != '\n'; next = in.read()) {
-      if (next < 0) {
-        throw new EOFException("closed by the server");
-      }
-      line.append((char) next);
-    }
-    line.setLength(line.length() - 1);
-    return line.toString();
+    return RespFrame.line(in);
   }
 
   /** Whether the server closes this connection without sending anything more. */
