@@ -167,7 +167,7 @@ final class ClientRing {
 
   /** Fails unless the answer comes from the node that has announced this address. From any thread. */
   Future<Void> check(KnownNode node, TorcReply answer) {
-    return identity.matches(answer) && (answer.field("name").isNil() || answer.field("name").asText().equals(node.name))
+    return identity.matches(answer) && answer.field("name").asText().equals(node.name)
         ? Future.succeededFuture()
         : Future.failedFuture(new IOException("the server there is not the expected node of this cluster"
             + (answer.isError() ? ": " + answer.asText() : "")));

@@ -12,7 +12,7 @@ enum DefaultLevel {
   private static final int FORMAT_OF_AUTO = 7;
 
   static DefaultLevel of(TorcReply ring) {
-    if (ring.field("format").isNil() || ring.field("format").asLong() < FORMAT_OF_AUTO) {
+    if (ring.field("format").asLong() < FORMAT_OF_AUTO) {
       return FORMER;
     }
     return ring.field("ordered").asLong() == 1 ? STRONG : BY_KEY;

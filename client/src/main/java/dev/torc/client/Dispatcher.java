@@ -572,8 +572,8 @@ final class Dispatcher implements KnownNode.Owner {
       // The process has ended, or has answered all that it had begun. A load balancer also closes for a frozen node.
       repeat(call, cause);
     } else {
-      finish(call, null, call.failure("the node could apply it after a repetition. Repetitions need format 5 on all "
-          + "nodes, and the right to send KV.RING", cause));
+      finish(call, null, call.failure("the node could apply it after a repetition. Repetitions need the right to "
+          + "send KV.RING", cause));
     }
   }
 

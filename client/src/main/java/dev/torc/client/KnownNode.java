@@ -31,7 +31,6 @@ final class KnownNode {
   private static final long REFRESH_NANOS = 5_000 * MILLI;
   /** Two clocks drift apart by less than a millisecond in this time. */
   private static final long DRIFT_NANOS = 1_000 * MILLI;
-  private static final int FORMAT_OF_UNTIL = 5;
   private static final int MOST_EXCLUSIVE = 256;
   private static final byte[][] PING = TorcCommand.words("PING");
 
@@ -67,7 +66,6 @@ final class KnownNode {
   private long probedNanos = reconnectNanos;
   private boolean isProbed;
   private boolean isRetired;
-  private boolean takesUntil;
   private boolean knowsClock;
   private long answeredNanos = reconnectNanos;
   private long refreshNanos = reconnectNanos + REFRESH_NANOS;
@@ -237,11 +235,10 @@ final class KnownNode {
       knowsClock = true;
       answeredNanos = nowNanos;
       refreshNanos = nowNanos + (max - clockOffsetMillis > SLOW_AFTER_NANOS / MILLI ? 0 : REFRESH_NANOS);
-      takesUntil = !ring.field("format").isNil() && ring.field("format").asLong() >= FORMAT_OF_UNTIL;
     }
   }
 
-  /** Clocks drift and clusters are upgraded, so a node that gets plain writes is asked now and then. */
+  /** Clocks drift, so a node that gets plain writes is asked now and then. */
   void refresh(byte[][] question, long nowNanos) {
     var plain = lanes[Lane.PLAIN.ordinal()].open;
     if (nowNanos - refreshNanos > 0 && !plain.isEmpty()) {
@@ -250,9 +247,9 @@ final class KnownNode {
     }
   }
 
-  /** Whether its cluster refuses a plain write after the time that the client names. */
+  /** Whether it has answered KV.RING. Without its clock, the client cannot name the time of UNTIL. */
   boolean takesUntil() {
-    return takesUntil;
+    return knowsClock;
   }
 
   /** What the node's clock shows, whatever that of the client does. */

@@ -82,7 +82,7 @@ class DispatcherTest {
   void anotherServerAtAnAnnouncedAddressGetsNoRequest() throws InterruptedException {
     first.ring = second.asOnlyNode("ours", "n1");
     for (var stranger : List.of("-ERR unknown command", "-NOPERM no", second.asOnlyNode("theirs", "n1"),
-        second.asOnlyNode("ours", "n2"), first.asOnlyNode("", ""))) {
+        second.asOnlyNode("ours", "n2"), "%1\r\n+time\r\n:1")) {
       second.ring = stranger;
       var client = clientOfOne(PATIENT);
       for (int i = 0; i < 20; i++) {
@@ -93,15 +93,13 @@ class DispatcherTest {
   }
 
   @Test
-  void theExpectedNodeIsUsedAlsoIfItHasTheFormatBefore() throws InterruptedException {
+  void theExpectedNodeIsUsed() throws InterruptedException {
     first.ring = second.asOnlyNode("ours", "n0");
-    for (var cluster : List.of("ours", "")) {
-      second.ring = second.asOnlyNode(cluster, "n1");
-      var client = clientOfOne(PATIENT);
-      writeUntilItReaches(second, client);
-      client.connect().await().send("ECHO", "alone");
-      assertThat(received.take().node()).isEqualTo(second);
-    }
+    second.ring = second.asOnlyNode("ours", "n1");
+    var client = clientOfOne(PATIENT);
+    writeUntilItReaches(second, client);
+    client.connect().await().send("ECHO", "alone");
+    assertThat(received.take().node()).isEqualTo(second);
   }
 
   @Test
@@ -145,7 +143,6 @@ class DispatcherTest {
 
   @Test
   void aPlainWriteIsRepeatedOnlyAfterItsEarlierAttemptHasExpired() throws InterruptedException {
-    first.upgrade();
     var keys = clientOfOne(PATIENT).keys(Codec.text());
     long startNanos = System.nanoTime();
     var set = keys.set("k", "v");
@@ -191,7 +188,6 @@ class DispatcherTest {
 
   @Test
   void belowFormatSevenADeletionIsPlainAlsoIfTheRingIsHidden() throws InterruptedException {
-    first.upgrade();
     clientOfOne(PATIENT).keys(Codec.text()).delete("k");
     assertThat(String.join(" ", received.take().words())).matches("KV.ONCE \\S+ \\d+ 1 UNTIL \\d+ KV.DEL k");
 
@@ -210,7 +206,6 @@ class DispatcherTest {
 
   @Test
   void aPlainWriteLeavesTimeForItsRepetitionUnlessANodeHasRefusedIt() throws InterruptedException {
-    first.upgrade();
     clientOfOne(PATIENT).keys(Codec.text()).within(Duration.ofSeconds(9)).set("k", "v".repeat(9 << 20));
     var refused = received.take();
     refused.answer("-BUSY the time that UNTIL names has passed");
@@ -221,21 +216,23 @@ class DispatcherTest {
 
   @Test
   void aWriteOfManyShortKeysGetsTimeForEachKey() throws InterruptedException {
-    first.upgrade();
     clientOfOne(PATIENT).send("MSET", Collections.nCopies(2 * 100_000, "k").toArray());
 
     assertThat(spanMillis(received.take())).isGreaterThan(10_000);
   }
 
   @Test
-  void belowFormatFiveAPlainWriteIsRepeatedOnlyIfItsNodeHasClosedTheConnection() throws InterruptedException {
+  void withoutTheRingAPlainWriteIsRepeatedOnlyIfItsNodeHasClosedTheConnection() throws InterruptedException {
+    first.ring = "-NOPERM no";
+    second.ring = "-NOPERM no";
     var set = client(PATIENT).keys(Codec.text()).set("k", "v");
     received.take().socket().close();
     var repeated = received.take();
     repeated.node().isSilent = true;
 
     assertThat(repeated.words()).containsExactly("SET", "k", "v");
-    assertThatThrownBy(set::await).isInstanceOf(TorcException.Uncertain.class).hasMessageContaining("format 5");
+    assertThatThrownBy(set::await).isInstanceOf(TorcException.Uncertain.class)
+        .hasMessageContaining("the right to send KV.RING");
     assertThat(received).isEmpty();
   }
 
@@ -309,7 +306,7 @@ class DispatcherTest {
     open.await();
 
     keys.set("k", "3");
-    assertThat(received.take().words()).containsExactly("SET", "k", "3");
+    assertThat(received.take().words()).endsWith("SET", "k", "3");
   }
 
   @Test

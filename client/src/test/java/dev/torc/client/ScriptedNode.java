@@ -25,7 +25,8 @@ final class ScriptedNode {
   private final List<NetSocket> sockets = new CopyOnWriteArrayList<>();
   /** Like a process that is suspended. */
   volatile boolean isSilent;
-  volatile String ring = "%2\r\n+time\r\n:" + CLOCK_MILLIS + "\r\n+data-center\r\n+default";
+  volatile String ring = ("%4 +format :6 +cluster +ours +data-center +default +time :" + CLOCK_MILLIS).replace(" ",
+      "\r\n");
 
   ScriptedNode(Vertx vertx, Consumer<Received> onCommand) {
     server = vertx.createNetServer().connectHandler(socket -> {
@@ -62,22 +63,17 @@ final class ScriptedNode {
   /**
    * An answer to KV.RING in which this server is n1, and has all slots.
    *
-   * @param cluster empty for an answer of format 3
    * @param name of the node that answers
    */
   String asOnlyNode(String cluster, String name) {
-    return ((cluster.isEmpty() ? "%5" : "%7 +cluster +" + cluster + " +name +" + name)
+    return ("%8 +format :6 +cluster +" + cluster + " +name +" + name
         + " +time :1 +data-center +d +version +v +slots *1 *4 :0 :16383 :0 :0 +nodes *1 %6 +name +n1 +host +127.0.0.1"
         + " +zone +z +data-center +d +state +up +port :" + server.actualPort()).replace(" ", "\r\n");
   }
 
-  void upgrade() {
-    ring = ring.replaceFirst("%2", "%3\r\n+format\r\n:5");
-  }
-
   /** @param isOrdered whether no level is named for any key */
   void upgradeToSeventh(boolean isOrdered) {
-    ring = ring.replaceFirst("%2", "%4\r\n+format\r\n:7\r\n+ordered\r\n:" + (isOrdered ? 1 : 0));
+    ring = ring.replace("%4\r\n+format\r\n:6", "%5\r\n+format\r\n:7\r\n+ordered\r\n:" + (isOrdered ? 1 : 0));
   }
 
   /** Another process takes the address. */

@@ -81,10 +81,10 @@ class ScanTranscriptTest extends Transcript {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {Format.FIFTH, Format.CURRENT})
-  void replicasGetThePatternFromFormatSixOn(int format) {
+  @ValueSource(ints = {Format.SIXTH, Format.CURRENT})
+  void replicasGetThePattern(int format) {
     var pattern = Optional.of(Glob.of("a*"));
-    var step = new StoreStep.Scan(0, ALL, ScanPoint.START, 10, false, pattern.filter(it -> format > Format.FIFTH));
+    var step = new StoreStep.Scan(0, ALL, ScanPoint.START, 10, false, pattern);
     coordinator.onFormat(format);
     says(ask(new Request.Scan(0, ALL, ScanPoint.START, 10, pattern, Level.QUORUM)), store(1, step),
         send(SECOND, 2, step));

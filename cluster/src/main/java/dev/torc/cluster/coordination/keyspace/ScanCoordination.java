@@ -4,7 +4,6 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -243,7 +242,7 @@ public final class ScanCoordination extends Coordination {
 
   private void askNext(boolean isLate, EventContext context) {
     var pattern = scan.pattern()
-        .filter(it -> context.format() > Format.FIFTH && !it.matchesAll() && it.pattern().size() <= MAX_PATTERN_BYTES);
+        .filter(it -> !it.matchesAll() && it.pattern().size() <= MAX_PATTERN_BYTES);
     var step = new StoreStep.Scan(scan.database(), group, from, scan.limit(), withHidden, pattern);
     answers.next(isLate).forEach(node -> context.ask(this, node, step));
   }

@@ -3,7 +3,6 @@ package dev.torc.verticles.client.command;
 import dev.torc.cluster.broadcast.Announcement;
 import dev.torc.cluster.broadcast.Reception;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.port.EntryDelivery;
@@ -81,7 +80,7 @@ public final class Notifications implements KeyEvents {
   }
 
   @Override
-  public boolean isMonitored() { return !monitors.isEmpty() && shared.current().format() > Format.FIFTH; }
+  public boolean isMonitored() { return !monitors.isEmpty(); }
 
   @Override
   public void onCalled(ProgramResult.Called call) {

@@ -2,7 +2,6 @@ package dev.torc.verticles.client.server;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.requirement.DefaultLevels;
@@ -316,9 +315,7 @@ public final class InfoReport {
     line(text, "torc_antientropy_oldest_round_seconds", node.rounds().oldestSeconds());
     line(text, "torc_trees", node.engine().trees().isComplete() ? "complete" : "building");
     // Exporters read the fields of the section keyspace by their positions.
-    if (node.view().format() > Format.FIFTH) {
-      keysOfCluster().forEach((database, keys) -> line(text, "torc_cluster_keys_" + database, keys));
-    }
+    keysOfCluster().forEach((database, keys) -> line(text, "torc_cluster_keys_" + database, keys));
   }
 
   /**
