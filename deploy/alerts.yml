@@ -201,6 +201,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows no recent backup: see torc status and the logs"
           runbook: "docs/operate/backup.md#how-do-i-back-up-every-night"
+      - alert: TorcChangesLate
+        expr: torc_changes_late == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "a restore may not reach the present, because of the changes of {{ $labels.instance }}: see torc status"
+          runbook: "docs/operate/monitoring.md#the-changes-are-late"
       - alert: TorcWrongPasswords
         expr: rate(torc_clients_denied_total{reason="auth"}[5m]) > 1
         for: 5m

@@ -4,7 +4,8 @@ const { nowSeconds, sleep, sum } = require('../processes');
 const { metrics } = require('../servers');
 const { within } = require('./clients');
 
-const METRICS = ['torc_batch_requests_total', 'torc_batches_total', 'torc_storage_tombstones', 'torc_disk_used_bytes'];
+const METRICS = ['torc_batch_requests_total', 'torc_batches_total', 'torc_storage_tombstones', 'torc_disk_used_bytes',
+  'torc_changes_uploaded_bytes_total'];
 const MIB = 2 ** 20;
 const MAX_READ_SECONDS = 10;
 const OVERDUE_SECONDS = 1;
@@ -76,11 +77,11 @@ class Gauges {
 
   async #metrics(index) {
     const pid = this.cluster.pid(index);
-    const [requests, batches, tombstones, disk] = await within(MAX_READ_SECONDS,
+    const [requests, batches, tombstones, disk, changes] = await within(MAX_READ_SECONDS,
       metrics(this.cluster.allPorts[index], METRICS)) ?? METRICS.map(() => NaN);
     return {
       requests: this.#growth(`requests ${pid}`, requests, 0), batches: this.#growth(`batches ${pid}`, batches, 0),
-      tombstones, disk,
+      tombstones, disk, changes: this.#growth(`changes ${pid}`, changes, 0),
     };
   }
 
@@ -99,6 +100,7 @@ class Gauges {
       overdue: this.#hasOtherKeys ? NaN : Math.max(0, this.#stored(infos, 'expires') - live),
       'memory MiB': max(infos.map(info => field(info, 'used_memory_rss'))) / MIB,
       'disk MiB': max(this.cluster ? nodes.map(node => node.disk) : infos.flatMap(diskBytes)) / MIB,
+      'changes KiB': sum(nodes.map(node => node.changes).filter(Number.isFinite)) / 1024 || NaN,
     };
   }
 

@@ -9,6 +9,7 @@ import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.DiskSpace;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.engine.files.SyncedFile;
+import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,6 +108,10 @@ public final class BackupSteps {
             + ", so it cannot have hard links to its files");
       }
       open.flush();
+      if (open.has(Table.CHANGES) && open.changes().bytes() < database.config().memtableBytes()) {
+        // Otherwise the copy would have the files of rows that are uploaded and deleted.
+        open.compact(Table.CHANGES);
+      }
     });
     awaitMerges();
   }

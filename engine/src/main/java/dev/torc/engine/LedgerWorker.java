@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -97,6 +98,7 @@ public final class LedgerWorker implements LedgerState {
   /** Since when each group of answers waits for its sync, the oldest first. */
   private final ConcurrentLinkedQueue<Long> unsyncedMillis = new ConcurrentLinkedQueue<>();
   private volatile long overdueAtMillis = Long.MAX_VALUE;
+  private volatile long refusedMillis;
   private volatile LedgerFigures figures = LedgerFigures.NONE;
   private volatile boolean isAwaited;
   private volatile boolean mayDelayOutcomes;
@@ -235,6 +237,39 @@ public final class LedgerWorker implements LedgerState {
    */
   public void performWaiting() {
     performWaiting(false);
+  }
+
+  /** As {@link Ledger#close(long)}; empty if the ledger cannot be read. */
+  OptionalLong closeTime(long millis) {
+    inUse.lock();
+    try {
+      performWaiting();
+      if (isBroken || !store.isLoaded() && !load()) {
+        return OptionalLong.empty();
+      }
+      refusedMillis = Math.max(refusedMillis, millis);
+      return OptionalLong.of(ledger.close(millis));
+    } finally {
+      inUse.unlock();
+    }
+  }
+
+  /** The ledger may refuse the batches up to this commit time. */
+  long refusedMillis() {
+    return refusedMillis;
+  }
+
+  /** As {@link Ledger#reopenTimes}. */
+  void reopenTimes() {
+    inUse.lock();
+    try {
+      refusedMillis = 0;
+      if (ledger != null) {
+        ledger.reopenTimes();
+      }
+    } finally {
+      inUse.unlock();
+    }
   }
 
   /** Waits for the end of the locks that batches have now. Returns whether they have ended within this time. */
@@ -407,7 +442,8 @@ public final class LedgerWorker implements LedgerState {
     locks.onLoaded(false);
     var next = new Ledger<Asker>(store, locks, database.config().maxClockSkewMillis());
     var now = host.time().get();
-    boolean isLoaded = store.load((name, value) -> next.load(name, value, now));
+    boolean isLoaded = store.load(closed -> refusedMillis = next.close(closed),
+        (name, value) -> next.load(name, value, now));
     ledger = isLoaded ? next : null;
     locks.onLoaded(isLoaded);
     if (isLoaded) {

@@ -70,6 +70,7 @@ public final class RocksEngine implements AutoCloseable {
   private final List<StorageShard> shards;
   private final LedgerWorker ledger;
   private final BackupSteps backup;
+  private final ChangeLog changes;
   private final DiskWorker disks;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Thread upkeep;
@@ -91,6 +92,7 @@ public final class RocksEngine implements AutoCloseable {
     this.disks = new DiskWorker(database, host, known);
     this.ledger = new LedgerWorker(database, shards, locks, late, host, disks::known);
     this.backup = new BackupSteps(database, ledger);
+    this.changes = new ChangeLog(database, ledger, host.actorIds());
     this.upkeep = new Thread(() -> keepUp(host), "torc-disk");
   }
 
@@ -253,6 +255,7 @@ public final class RocksEngine implements AutoCloseable {
    */
   public void onFormat(int format) {
     database.onFormat(format);
+    changes.onFormat(format);
   }
 
   /** A reading above all HLC readings in earlier writes. All clocks of this node begin above it. */
@@ -391,6 +394,10 @@ public final class RocksEngine implements AutoCloseable {
     return backup;
   }
 
+  public ChangeLog changes() {
+    return changes;
+  }
+
   /** The value that {@link #save} stored under the name. Blocks while it reads the disk. */
   public Optional<byte[]> load(String name) {
     return new NodeMetadata(database).load(name);
@@ -465,6 +472,7 @@ public final class RocksEngine implements AutoCloseable {
   /** The work of the upkeep thread. */
   synchronized void onSecond() {
     database.onSecond();
+    changes.onSecond();
     tombstones.onSecond(database);
     shards.forEach(StorageShard::readAgain);
   }

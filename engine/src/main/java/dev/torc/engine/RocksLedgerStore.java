@@ -18,6 +18,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -53,10 +54,13 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
     return opening;
   }
 
-  /** Passes all rows on. False if they cannot be read. */
-  boolean load(BiConsumer<Bytes, Bytes> rows) {
+  /** Passes the closed time on, and then all rows. False if they cannot be read. */
+  boolean load(LongConsumer closedMillis, BiConsumer<Bytes, Bytes> rows) {
     var tables = database.enter();
     try {
+      if (tables != null) {
+        closedMillis.accept(ChangeLog.closedMillis(tables));
+      }
       if (tables != null && tables.has(Table.LEDGER)) {
         try (var all = tables.iterate(Table.LEDGER)) {
           for (all.seekToFirst(); all.isValid(); all.next()) {

@@ -223,7 +223,7 @@ class LedgerWorkerTest {
   void allKeysCountAsLockedIfTheRowsCannotBeRead() {
     try (
         var store = new RocksLedgerStore(database, new ShardTasks(database, shards, () -> {}), () -> KnownDisks.NONE)) {
-      store.load((name, value) -> {});
+      store.load(closed -> {}, (name, value) -> {});
       store.write(List.of(new LedgerStore.Row(Bytes.of("b-damaged"), Optional.of(Bytes.of("?")))));
     }
     ledger.start();

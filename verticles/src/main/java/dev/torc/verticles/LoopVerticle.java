@@ -353,6 +353,7 @@ final class LoopVerticle extends VerticleBase {
     }
     if (!ring.isEmpty()) {
       node.engine().onFormat(view.format());
+      node.backups().changes().onView(view);
     }
     shell.onFormat(view.format());
     shell.onClock(view.trustsClock());

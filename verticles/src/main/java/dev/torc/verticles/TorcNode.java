@@ -171,6 +171,7 @@ public final class TorcNode {
       fitness.close();
     }
     return vertx.close().transform(closed -> {
+      state.backups().changes().stop();
       state.engine().close();
       LOG.info("stopped");
       return Future.succeededFuture();
@@ -205,6 +206,11 @@ public final class TorcNode {
     var start = new StartFiles(config.data());
     var identity = open.id().map(id -> new NodeIdentity(id, 1)).orElseGet(() -> start.next(open.role()));
     var self = NodeSettings.self(config, identity, random.nextLong());
+    if (config.backup().isScheduled()) {
+      engine.changes().enable(config.backup().target(), config.backup().maxBacklogBytes(), identity.generation() == 1);
+    } else {
+      engine.changes().disable();
+    }
     var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
         new ConfiguredUsers(config.access().users()), () -> start.keep(identity));
     if (!open.members().isEmpty()) {
@@ -271,7 +277,7 @@ public final class TorcNode {
             config.cluster().levels(),
             config.cluster().expect() == 1 && !config.topology().join(), this::load,
             fitness::judge, opened.files, opened.saved,
-            listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
+            listener::onRefused, listener::onOutlived, this::onRemoved, current::complete));
     var instances = new DeploymentOptions().setInstances(config.loops().eventLoops());
     var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(ServerTasks.of(state, interpreter,
         generation -> listener.onOutlived(generation, state.view().members()))));
@@ -307,6 +313,11 @@ public final class TorcNode {
             (config.clusterPort().isOn() ? ", cluster clients on " + config.clusterPort().number() : "")
                 + (config.tls().port() == 0 ? "" : ", clients with TLS on " + config.tls().port()),
             config.peer().port(), config.httpPort()));
+  }
+
+  private void onRemoved() {
+    state.backups().changes().onRemoved();
+    listener.onRemoved();
   }
 
   private void refreshCertificates() {

@@ -52,6 +52,9 @@ public final class RingTable {
     if (view.backupAgeSeconds() >= 0) {
       table.append("The last complete backup is ").append(age(view.backupAgeSeconds())).append(" old.\n");
     }
+    if (view.changesLagSeconds() >= 0) {
+      table.append("This node's changes at the target are ").append(age(view.changesLagSeconds())).append(" behind.\n");
+    }
     var ends = view.nodes().stream().filter(node -> node.certificateEndSeconds() > 0)
         .map(node -> node.name() + " "
             + LocalDate.ofInstant(Instant.ofEpochSecond(node.certificateEndSeconds()), ZoneOffset.UTC))

@@ -134,6 +134,11 @@ public record RingView(boolean ready, String digest, String name, String catchin
     return Long.parseLong(field("backup_age_s").orElse("-1"));
   }
 
+  /** How far the node's changes at the target are behind; -1 if it uploads none. */
+  long changesLagSeconds() {
+    return Long.parseLong(field("changes_lag_s").orElse("-1"));
+  }
+
   /** How long the node's recent syncs took; -1 if that is not known. */
   long syncMicros() {
     return field("sync_us").map(Long::parseLong).filter(micros -> micros > 0).orElse(-1L);

@@ -140,6 +140,7 @@ final class DataDirectory implements AutoCloseable {
       long after = incarnation == null ? 0 : incarnation.era();
       incarnation = Incarnation.begin(tables, boot, forgotten(known), attendance, after, salvage != null, slots);
       tables.hints().load(tables);
+      tables.changes().load();
       book.load(tables, salvage != null);
       ForgottenMark.remove(directory);
       SetAside.onVotesCopied(directory);

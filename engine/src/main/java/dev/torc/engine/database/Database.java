@@ -72,7 +72,8 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   private final UnsettledKeys formerStates = new FormerStates(this,
       cause -> damage().note("the states of acceptors", cause));
   private boolean isFailedByReading;
-  private boolean isShortOfSpace;
+  private volatile boolean isShortOfSpace;
+  private volatile boolean logsChanges;
   private volatile int opening;
   private volatile int format;
   private volatile Ring ring = Ring.empty();
@@ -133,6 +134,20 @@ public final class Database implements AutoCloseable, FormerStates.Host {
   /** The lowest format of all members; 0 until it is known. */
   public int format() {
     return format;
+  }
+
+  /** Whether each commit gets a row with its changes. */
+  public boolean logsChanges() {
+    return logsChanges;
+  }
+
+  public void logChanges(boolean isOn) {
+    logsChanges = isOn;
+  }
+
+  /** Whether the disk is nearly full, so that superseded values are reclaimed. Updated once a second. */
+  public boolean isShortOfSpace() {
+    return isShortOfSpace;
   }
 
   /** Whether the cluster's format is known, so that the database may get what formats 1 and 2 cannot read. */

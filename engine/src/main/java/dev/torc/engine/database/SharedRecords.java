@@ -104,7 +104,7 @@ final class SharedRecords {
       case OTHER_KEYS -> IntStream.range(1, Key.DATABASES)
           .mapToObj(database -> RowRange.ofSlots(table, new byte[] {(byte) database}, slots)).flatMap(List::stream)
           .toList();
-      case META, ACCEPTORS, HINTS, HINT_AGES, LEDGER ->
+      case META, ACCEPTORS, HINTS, HINT_AGES, LEDGER, CHANGES ->
         List.of(new RowRange(table, NOTHING, HintKey.behind(new NodeId(-1))));
       case EXPIRY, JOURNAL -> List.of();
     };

@@ -36,7 +36,7 @@ import org.rocksdb.WriteBatch;
  * @param clockFloor the reading above which the clocks must begin
  */
 public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor) {
-  private static final long FIRST_ERA = 1;
+  public static final long FIRST_ERA = 1;
 
   /**
    * @param forgotten the loss that is known before the tables are read; for new tables, that which their salvage leaves
@@ -72,6 +72,9 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
       tables.delete(batch, Table.META, MetaKey.DATABASES.bytes());
       SlotExpiries.remove(tables, batch);
       removeSizes(tables, batch);
+      if (!lostNothing && tables.meta(MetaKey.CHANGES_STREAM.bytes()) != null) {
+        tables.delete(batch, Table.META, MetaKey.CHANGES_STREAM.bytes());
+      }
       if (fresh && salvage) {
         SlotBook.awaitSalvage(tables, batch, era,
             wasAway && forgotten == Forgotten.NOTHING ? Forgotten.WRITES : forgotten);

@@ -206,7 +206,10 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
 
   /** As {@link #performBackground(List, Moment)}, also in slots that have moved. A salvaged record has no epoch. */
   List<StoreAnswer> mergeSalvaged(List<StoreStep> merges, Moment at) {
-    return performBackground(merges, false, at);
+    run.copies(true);
+    var answers = performBackground(merges, false, at);
+    run.copies(false);
+    return answers;
   }
 
   private List<StoreAnswer> performBackground(List<StoreStep> steps, boolean isOfLoops, Moment at) {

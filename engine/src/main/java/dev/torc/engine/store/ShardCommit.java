@@ -1,8 +1,11 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.Change;
+import dev.torc.cluster.storage.ChangeRow;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.ChangeCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
@@ -25,7 +28,7 @@ import org.rocksdb.WriteBatch;
 
 /**
  * Writes the changes of a run as one atomic batch: records and hints, with their indexes, the counts of collections,
- * the new actors and the clock's lease.
+ * the new actors, the clock's lease, and the row of the log of changes.
  */
 final class ShardCommit {
   /** A larger batch is closed after its commit, because it would keep its native memory. */
@@ -33,6 +36,8 @@ final class ShardCommit {
   /** For fewer records, an entry of the journal would cost as much as it saves. */
   private static final int LEAST_IN_JOURNAL = 4;
   private static final int MIN_SORTED = 64;
+  /** About what a change takes beside its key and values. */
+  private static final int CHANGE_BYTES = 64;
 
   private final Database database;
   private final Actors actors;
@@ -81,6 +86,10 @@ final class ShardCommit {
       elements.write(tables, batch, values.records, stamp);
       putRecords(tables, values.records.all(), !done.isEmpty());
       hints.write(tables, batch, values);
+      var row = rowOf(values.changes);
+      if (row != null) {
+        tables.changes().add(batch, shard, row);
+      }
       expiry.writePlanned(tables, batch);
       actors.write(tables, batch, database.incarnation().era());
       lease.write(tables, batch);
@@ -91,6 +100,9 @@ final class ShardCommit {
         database.write(tables, batch, synced);
       }
       records.onWritten();
+      if (row != null) {
+        tables.changes().onWritten(shard, row);
+      }
     } catch (WriteStall later) {
       throw later;
     } catch (RocksDBException cause) {
@@ -174,6 +186,20 @@ final class ShardCommit {
     if (!(collections.isStored() && expiry.isPutOff(record.before, record.now, context))) {
       expiry.write(tables, batch, record.id, key, record.before, record.now, context.now().wallMillis());
     }
+  }
+
+  /** Null without changes. A large row does not stay in the buffer of small records. */
+  private byte[] rowOf(List<Change> changes) {
+    if (changes.isEmpty()) {
+      return null;
+    }
+    int bytes = 0;
+    for (var change : changes) {
+      bytes += (int) change.record().valueBytes() + change.key().bytes().size() + CHANGE_BYTES;
+    }
+    out.clear();
+    return ChangeCodec.write(new ChangeRow(context.now().wallMillis(), changes),
+        bytes > HotLog.LARGEST_BYTES ? new ByteWriter(bytes) : out).toArray();
   }
 
   private byte[] encoded(StoredRecord record) {

@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.AnswerSizes;
+import dev.torc.cluster.storage.Change;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.LendStep;
@@ -76,6 +77,7 @@ public final class StepRun {
   private boolean isStalled;
   private boolean changed;
   private boolean synced;
+  private boolean isCopying;
 
   public StepRun(Database database, StepContext context, HotRecords hot, SlotRebuild slots, ShardCommit commit,
       StoreMeters meters, OwedSync owed, CollectionCounts collections) {
@@ -133,6 +135,11 @@ public final class StepRun {
     return false;
   }
 
+  /** Whether the following merges copy records. Their writes are in the logs of the nodes that have taken them. */
+  void copies(boolean areCopies) {
+    isCopying = areCopies;
+  }
+
   void clear() {
     isStalled = false;
     values.clear();
@@ -157,11 +164,13 @@ public final class StepRun {
     var steps = Collections.<StoreStep>unmodifiableList(fill.merges());
     var merged = new ArrayList<StoreAnswer>(steps.size());
     tables.onCopied();
+    copies(true);
     do {
       clear();
       findAbsent(fill.merges().subList(merged.size(), steps.size()), tables);
       performRun(steps, merged.size(), steps.size(), tables, merged, Cause.DISK);
     } while (merged.size() < steps.size() && !isStalled);
+    copies(false);
     if (!isStalled) {
       var answer = SlotStep.Fill.answer(merged);
       database.book().onCopied(fill.slot(), answer instanceof StoreAnswer.Confirmed ? steps.size() : 0);
@@ -372,6 +381,7 @@ public final class StepRun {
 
   private StoreAnswer apply(OnKey step, Entry<Key, StoredRecord> record) {
     var applied = step.apply(record.now, context);
+    log(step, record.now, applied.answer());
     record.now = applied.record();
     changed |= record.isChanged() || (step instanceof LendStep && commit.exceedsLease());
     synced |= owed.isDue(step.isSynced());
@@ -389,6 +399,7 @@ public final class StepRun {
     }
     var current = Parts.together(record.now, held);
     var applied = step.apply(current, context);
+    log(step, current, applied.answer());
     if (applied.record() != current) {
       record.now = Parts.own(applied.record(), record.now);
       changed |= record.isChanged();
@@ -460,6 +471,9 @@ public final class StepRun {
       current.add(hint(owner, step.key()).now.withElements(ids, id -> hint(owner, step.key().element(id)).now));
     }
     var judged = step.apply(current, context);
+    if (!current.isEmpty()) {
+      log(step, current.getFirst().record(), judged.answer());
+    }
     for (int i = 0; i < current.size(); i++) {
       var owner = step.owners().get(i);
       var after = judged.hints().get(i);
@@ -471,6 +485,13 @@ public final class StepRun {
       noteMissed(drop.owner());
     }
     return judged.answer();
+  }
+
+  private void log(StoreStep step, StoredRecord before, StoreAnswer answer) {
+    if (database.logsChanges() && !isCopying) {
+      Change.of(step, before, answer, context).ifPresent(values.changes::add);
+      changed |= !values.changes.isEmpty();
+    }
   }
 
   private void noteMissed(NodeId owner) {

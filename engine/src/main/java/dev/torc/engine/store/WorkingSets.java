@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.Change;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.HintCodec;
@@ -13,7 +14,9 @@ import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.table.HintKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
@@ -27,6 +30,8 @@ final class WorkingSets {
   final WorkingSet<HintId, Hint> hints;
   /** By owner, the wall time at which the run dropped a hint that was not delivered. */
   final Map<NodeId, Long> missedMillis = new HashMap<>();
+  /** What the run logs. */
+  final List<Change> changes = new ArrayList<>();
 
   WorkingSets(HotRecords hot, StoreMeters meters, Damage damage) {
     records = new WorkingSet<>(new Records(hot, meters), meters, damage);
@@ -36,6 +41,7 @@ final class WorkingSets {
   void clear() {
     records.clear();
     hints.clear();
+    changes.clear();
     missedMillis.clear();
   }
 
@@ -50,6 +56,7 @@ final class WorkingSets {
   void discard() {
     records.discard();
     hints.discard();
+    changes.clear();
     missedMillis.clear();
   }
 

@@ -57,7 +57,13 @@ public enum MetaKey {
    * 8 bytes: the era since which slots are catching up only because the node was absent. An earlier release does not
    * read this key, and treats these slots as if they had lost data.
    */
-  AWAY("away");
+  AWAY("away"),
+  /** 8 bytes for each shard: up to where its {@link ChangeRows} are removed. */
+  CHANGES_REMOVED("changes/removed"),
+  /** 8 bytes: the ledger votes for no batch up to this commit time. */
+  CHANGES_CLOSED("changes/closed"),
+  /** The stream of the {@code ChangeLog}. A possible loss of writes deletes it. */
+  CHANGES_STREAM("changes/stream");
 
   private static final String BLOB = "blob/";
 

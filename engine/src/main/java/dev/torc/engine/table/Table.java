@@ -45,7 +45,9 @@ public enum Table {
   LEDGER("ledger"),
 
   /** {@link DiskKey} of a large record to its outline ({@code StoredOutlines}). From format 5 on. */
-  OUTLINES("outlines");
+  OUTLINES("outlines"),
+  /** The changes that are not uploaded yet ({@link ChangeRows}). From format 7 on, the first row creates this table. */
+  CHANGES("changes");
 
   private final byte[] familyName;
 
@@ -62,7 +64,7 @@ public enum Table {
   /** Whether the table is created with its first entry. An older release cannot open the database afterwards. */
   boolean isOptional() {
     return this == ORDER || this == SUMMARIES || this == OTHER_KEYS || this == JOURNAL || this == LEDGER
-        || this == OUTLINES;
+        || this == OUTLINES || this == CHANGES;
   }
 
   /** Whether the blocks that a cursor reads enter the cache, because the next one probably begins in them. */

@@ -48,6 +48,7 @@ public final class Tables implements AutoCloseable {
   /** By the ordinal of the table; null while the database has no such table. */
   private final AtomicReferenceArray<ColumnFamilyHandle> handles = new AtomicReferenceArray<>(Table.values().length);
   private final Journal journal = new Journal(this);
+  private final ChangeRows changes = new ChangeRows(this);
   private final Summarized summarized = new Summarized(this);
   private final RocksDB db;
   private final ReadOptions reads = new ReadOptions().setVerifyChecksums(true);
@@ -237,6 +238,10 @@ public final class Tables implements AutoCloseable {
     return journal;
   }
 
+  public ChangeRows changes() {
+    return changes;
+  }
+
   public byte[] acceptor(byte[] key) throws RocksDBException {
     return db.get(handle(Table.ACCEPTORS), reads, key);
   }
@@ -361,6 +366,11 @@ public final class Tables implements AutoCloseable {
     }
   }
 
+  /** Frees the files that have only rows of this range, except the newest ones. The rows must be deleted already. */
+  void deleteFiles(RowRange rows) throws RocksDBException {
+    db.deleteFilesInRanges(handle(rows.table()), List.of(rows.from().array(), rows.to().array()), false);
+  }
+
   /** Deletes all entries of the slot, in a table whose keys begin with it. */
   public void deleteSlot(WriteBatch batch, Table table, int slot) throws RocksDBException {
     var from = new ScanPoint(slot, 0);
@@ -453,6 +463,13 @@ public final class Tables implements AutoCloseable {
   public void flush() throws RocksDBException {
     try (var options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
       db.flush(options, all());
+    }
+  }
+
+  /** Rewrites a small table without its deleted entries. */
+  public void compact(Table table) throws RocksDBException {
+    try (var options = new CompactRangeOptions().setExclusiveManualCompaction(false).setAllowWriteStall(true)) {
+      db.compactRange(handle(table), null, null, options);
     }
   }
 

@@ -62,10 +62,11 @@ public final class Tuning implements AutoCloseable {
   private static final long MANIFEST_BYTES = 4 * MEGABYTE;
 
   /**
-   * Keys with so many equal first bytes are written in about their order: the batches of an executor, and the expiries
-   * of a bucket. So an insertion searches the memtable from the last one on.
+   * Keys with so many equal first bytes are written in about their order: the batches of an executor, the expiries of a
+   * bucket, and the changes of a shard. So an insertion searches the memtable from the last one on.
    */
-  private static final Map<Table, Integer> ASCENDING_BEHIND_BYTES = Map.of(Table.LEDGER, 5, Table.EXPIRY, 1);
+  private static final Map<Table, Integer> ASCENDING_BEHIND_BYTES = Map.of(Table.LEDGER, 5, Table.EXPIRY, 1,
+      Table.CHANGES, 1);
 
   private final CompactionRoom room;
   private final LRUCache blockCache;
@@ -180,7 +181,7 @@ public final class Tuning implements AutoCloseable {
   private static boolean isQueue(Table table) {
     return table == Table.LEDGER || table == Table.EXPIRY || table == Table.HINTS || table == Table.HINT_AGES
         || table == Table.LEFTOVERS
-        || table == Table.ORDER || table == Table.OTHER_KEYS;
+        || table == Table.ORDER || table == Table.OTHER_KEYS || table == Table.CHANGES;
   }
 
   private ColumnFamilyOptions family(Table table, EngineConfig config) {

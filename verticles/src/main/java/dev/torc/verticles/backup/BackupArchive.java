@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * manifests/NAME.json   {@link BackupManifest}. It is written last, and deleted first
  * pieces/NODE/HASH      up to 4 MiB of a file, or an index with a line "PATH HASH ..." for each file of a copy
  * leases/               {@link TargetLease}
+ * changes/              {@link ChangeArchive}
  * </pre>
  */
 public final class BackupArchive implements AutoCloseable {
@@ -320,12 +321,37 @@ public final class BackupArchive implements AutoCloseable {
 
   // ---- retention
 
-  /** Its pieces stay until {@link #sweep}. */
+  /** Its pieces stay until {@link #sweep}. With the last backup of a cluster, its changes go too. */
   public void delete(String name) {
     if (target.read(manifestOf(name)).isEmpty()) {
       throw absent(name);
     }
+    var deleted = list(unreadable -> {}).stream().filter(it -> it.name().equals(name)).findFirst();
     target.delete(manifestOf(name));
+    deleted.ifPresent(it -> deleteUselessChanges(it.cluster()));
+  }
+
+  /** A backup that is running needs them, and a manifest that cannot be read may. */
+  private void deleteUselessChanges(String cluster) {
+    try (var lease = new TargetLease(target, TargetLease.Use.DELETE)) {
+      var unreadable = new ArrayList<BackupException>();
+      if (lease.admission().isPresent() && list(unreadable::add).stream().noneMatch(it -> it.cluster().equals(cluster))
+          && unreadable.isEmpty()) {
+        new ChangeArchive(this, cluster).deleteAll(lease::renew);
+      }
+    }
+  }
+
+  /**
+   * Gives up the changes before the oldest backup that the retention counts. Without such a backup, the newest one that
+   * an operator has named counts.
+   */
+  void retainChanges(String cluster, long nowMillis) {
+    var own = list().stream().filter(it -> it.cluster().equals(cluster)).toList();
+    var misdated = misdated(own, nowMillis);
+    var dated = own.stream().filter(it -> !misdated.contains(it)).toList();
+    dated.reversed().stream().filter(it -> !it.isNamed()).findFirst().or(() -> dated.stream().findFirst())
+        .ifPresent(it -> new ChangeArchive(this, cluster).keepFrom(it.takenMillis() - 3 * it.skewMillis() - 1));
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.BackupSteps;
+import dev.torc.engine.ChangeLog;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.gossip.ClusterView;
@@ -23,7 +24,7 @@ import java.util.function.Supplier;
  * @param peers sends an order to another node. The result is its answer, or empty after a second without one
  */
 public record BackupHost(BackupSettings settings, long skewMillis, Supplier<ClusterView> view, BackupSteps steps,
-    Supplier<Moment> time, LongSupplier commands,
+    ChangeLog changes, Supplier<Moment> time, LongSupplier commands,
     BiFunction<NodeId, Bytes, CompletableFuture<List<Bytes>>> peers) {
   long wallMillis() {
     return time.get().wallMillis();

@@ -39,6 +39,9 @@ interface BackupTarget extends AutoCloseable {
 
   void delete(String name);
 
+  /** Called when a folder's objects are deleted. Only a directory has folders of its own. */
+  default void deleteIfEmpty(String folder) {}
+
   @Override
   default void close() {}
 }

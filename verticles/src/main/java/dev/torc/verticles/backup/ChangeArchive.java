@@ -1,6 +1,7 @@
 package dev.torc.verticles.backup;
 
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
@@ -40,10 +41,12 @@ import java.util.zip.InflaterInputStream;
  * segments/STREAM/HOUR/NUMBER-MILLIS-CHECKSUM  {@link Segment}, by its {@link SegmentId}
  * topologies/MILLIS-EPOCH                      a topology, which has the users too
  * policies/MILLIS-CHECKSUM                     all policies
+ * kept                                         the time up to which changes are deleted
  * </pre>
  */
 public final class ChangeArchive {
   private static final int FORMAT = 1;
+  private static final String KEPT = "kept";
   private static final long HOUR_MILLIS = 3_600_000;
   private static final int READS_AT_ONCE = 6;
   private static final Pattern HEAD = Pattern.compile("\\p{XDigit}{16}-\\p{XDigit}{16}");
@@ -79,10 +82,12 @@ public final class ChangeArchive {
 
   private final BackupTarget target;
   private final String address;
+  private final String root;
   private final String heads;
   private final String segments;
   private final String topologies;
   private final String policies;
+  private long segmentBytes;
 
   /** @param cluster as in {@link BackupManifest#cluster} */
   public ChangeArchive(BackupArchive archive, String cluster) {
@@ -91,20 +96,24 @@ public final class ChangeArchive {
     }
     this.target = archive.target;
     this.address = archive.toString();
-    this.heads = "changes/" + cluster + "/heads/";
-    this.segments = "changes/" + cluster + "/segments/";
-    this.topologies = "changes/" + cluster + "/topologies/";
-    this.policies = "changes/" + cluster + "/policies/";
+    this.root = "changes/" + cluster + "/";
+    this.heads = root + "heads/";
+    this.segments = root + "segments/";
+    this.topologies = root + "topologies/";
+    this.policies = root + "policies/";
   }
 
   // ---- streams
 
-  /** Each head that is damaged goes to the handler. Its stream then covers nothing. */
+  /**
+   * The streams, without the times that the retention has deleted. Each head that is damaged goes to the handler. Its
+   * stream then covers nothing.
+   */
   public List<StreamHead> heads(Consumer<BackupException> onDamaged) {
     var found = new ArrayList<StreamHead>();
-    for (var name : names(heads).stream().filter(HEAD.asMatchPredicate()).toList()) {
+    for (var name : streams()) {
       try {
-        target.read(heads + name).ifPresent(bytes -> found.add(unpack(heads + name, bytes, StreamHead::read)));
+        head(name).ifPresent(found::add);
       } catch (BackupException failed) {
         if (failed.kind() != BackupException.Kind.DAMAGE) {
           throw failed;
@@ -112,7 +121,28 @@ public final class ChangeArchive {
         onDamaged.accept(failed);
       }
     }
-    return found;
+    long keptMillis = keptMillis();
+    return found.stream().map(it -> it.after(keptMillis)).toList();
+  }
+
+  List<String> streams() {
+    return names(heads).stream().filter(HEAD.asMatchPredicate()).toList();
+  }
+
+  private Optional<StreamHead> head(String stream) {
+    return target.read(heads + stream).map(bytes -> unpack(heads + stream, bytes, StreamHead::read));
+  }
+
+  /** The stored head of the same stream, which its node is about to replace. A damaged one counts as absent. */
+  Optional<StreamHead> find(StreamHead next) {
+    try {
+      return head(next.name());
+    } catch (BackupException failed) {
+      if (failed.kind() != BackupException.Kind.DAMAGE) {
+        throw failed;
+      }
+      return Optional.empty();
+    }
   }
 
   public void write(StreamHead head) {
@@ -132,7 +162,13 @@ public final class ChangeArchive {
     var id = new SegmentId(head.last().number() + 1, Math.max(storedMillis, head.last().storedMillis()),
         endOf(packed));
     target.write(nameOf(head, id), packed);
+    segmentBytes += packed.length;
     return head.with(id);
+  }
+
+  /** Of the segments that this object has uploaded, after their compression. */
+  long segmentBytes() {
+    return segmentBytes;
   }
 
   /**
@@ -223,7 +259,11 @@ public final class ChangeArchive {
   }
 
   private String nameOf(StreamHead head, SegmentId id) {
-    return segments + head.name() + "/" + id.storedMillis() / HOUR_MILLIS + "/" + id.number() + "-" + id.storedMillis()
+    return nameOf(head.name(), id);
+  }
+
+  private String nameOf(String stream, SegmentId id) {
+    return segments + stream + "/" + id.storedMillis() / HOUR_MILLIS + "/" + id.number() + "-" + id.storedMillis()
         + "-" + HexFormat.of().toHexDigits(id.checksum());
   }
 
@@ -276,6 +316,66 @@ public final class ChangeArchive {
     var name = folder + version.name();
     return unpack(name, target.read(name).orElseThrow(() -> missing(name)),
         in -> decode.apply(in.raw(in.remaining()).array()));
+  }
+
+  // ---- retention
+
+  private long keptMillis() {
+    return target.read(root + KEPT).map(bytes -> unpack(root + KEPT, bytes, ByteReader::i64)).orElse(0L);
+  }
+
+  /**
+   * Gives up the times before this one, and deletes the streams and versions that only they need. Each node deletes the
+   * old segments of its own streams by {@link #trim}.
+   */
+  void keepFrom(long millis) {
+    if (millis <= keptMillis()) {
+      return;
+    }
+    target.write(root + KEPT, pack(new ByteWriter(Long.BYTES).i64(millis)));
+    for (var head : heads(damaged -> {})) {
+      if (Math.max(head.closedMillis(), head.last().storedMillis()) < millis && head.closedMillis() > 0) {
+        deleteSegments(head.name(), millis);
+        target.delete(heads + head.name());
+      }
+    }
+    var epochs = topologies().stream().filter(it -> it.sinceMillis <= millis).mapToLong(Version::number).max();
+    versions(topologies).stream().filter(it -> it.number < epochs.orElse(0))
+        .forEach(it -> target.delete(topologies + it.name()));
+    versions(policies).reversed().stream().filter(it -> it.sinceMillis <= millis).skip(1)
+        .forEach(it -> target.delete(policies + it.name()));
+  }
+
+  /** Deletes the segments of a node that no kept time needs. */
+  void trim(NodeId node) {
+    long keptMillis = keptMillis();
+    if (keptMillis > 0) {
+      target.folders(segments).stream().filter(HEAD.asMatchPredicate()).filter(it -> it.startsWith(node + "-"))
+          .forEach(stream -> deleteSegments(stream, keptMillis));
+    }
+  }
+
+  private void deleteSegments(String stream, long beforeMillis) {
+    for (long hour : hours(stream).stream().filter(it -> it <= beforeMillis / HOUR_MILLIS).toList()) {
+      segmentsOf(stream, hour).stream().filter(it -> it.storedMillis() < beforeMillis)
+          .forEach(it -> target.delete(nameOf(stream, it)));
+      if (hour < beforeMillis / HOUR_MILLIS) {
+        target.deleteIfEmpty(segments + stream + "/" + hour);
+      }
+    }
+    target.deleteIfEmpty(segments + stream);
+  }
+
+  /** For a cluster without backups. If it still runs, its nodes write their heads again. */
+  void deleteAll(Runnable onDeleted) {
+    var own = Pattern.compile(root + "(" + KEPT + "|heads/" + HEAD + "|segments/" + HEAD + "/\\d+/" + SEGMENT
+        + "|(topologies|policies)/" + VERSION + ")").asMatchPredicate();
+    target.list(root, object -> {
+      if (own.test(object.name())) {
+        target.delete(object.name());
+        onDeleted.run();
+      }
+    });
   }
 
   // ---- objects

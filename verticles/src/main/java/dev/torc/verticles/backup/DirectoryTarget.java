@@ -121,4 +121,9 @@ record DirectoryTarget(Path root) implements BackupTarget {
   public void delete(String name) {
     perform(() -> Files.deleteIfExists(resolve(name)));
   }
+
+  @Override
+  public void deleteIfEmpty(String folder) {
+    perform(() -> resolve(folder).toFile().delete());
+  }
 }

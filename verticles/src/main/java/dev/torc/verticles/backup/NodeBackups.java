@@ -45,6 +45,8 @@ public final class NodeBackups implements AutoCloseable {
   private final BackupHost host;
   private final ExecutorService threads = Executors
       .newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("torc-backup").factory());
+  private final ChangeUpload changes;
+  private final GapWatch gaps;
   private final PieceUpload pieces = new PieceUpload();
   private final AtomicBoolean isLeading = new AtomicBoolean();
   /** When the newest backup was taken; 0 if none is known. */
@@ -63,6 +65,8 @@ public final class NodeBackups implements AutoCloseable {
 
   public NodeBackups(BackupHost host) {
     this.host = host;
+    this.changes = new ChangeUpload(host);
+    this.gaps = new GapWatch(host);
     this.startedMillis = host.time().get().steadyMillis();
   }
 
@@ -71,6 +75,20 @@ public final class NodeBackups implements AutoCloseable {
     if (!host.settings().target().isEmpty()) {
       threads.execute(this::followSchedule);
     }
+    if (host.settings().isScheduled()) {
+      changes.start();
+      threads.execute(this::retainChanges);
+    }
+  }
+
+  /** It outlasts {@link #close}. */
+  public ChangeUpload changes() {
+    return changes;
+  }
+
+  /** As {@link GapWatch#hasGap}. */
+  public boolean hasGap() {
+    return gaps.hasGap();
   }
 
   /** @param target as a client has named it */
@@ -95,9 +113,8 @@ public final class NodeBackups implements AutoCloseable {
 
   /** Whether a scheduled backup is half an interval late. */
   public boolean isOverdue() {
-    long everyMillis = host.settings().schedule().everyMillis();
-    return !host.settings().target().isEmpty() && everyMillis > 0
-        && host.wallMillis() - coveredMillis() > everyMillis * 3 / 2;
+    return host.settings().isScheduled()
+        && host.wallMillis() - coveredMillis() > host.settings().schedule().everyMillis() * 3 / 2;
   }
 
   public Optional<String> warning() {
@@ -107,9 +124,13 @@ public final class NodeBackups implements AutoCloseable {
         .or(() -> misdating);
   }
 
-  /**
-   * A new cluster waits for its first time. It may have been founded empty by mistake, and must not become "latest".
-   */
+  public Optional<String> changesWarning() {
+    return changes.warning().or(() -> Optional
+        .of("the changes have a gap, so later times can be restored only after the next backup; see torc backups")
+        .filter(it -> hasGap()));
+  }
+
+  /** The schedule of a new cluster waits for its first time. {@link GapWatch} asks for the first backup. */
   private long coveredMillis() {
     var now = host.time().get();
     return newestMillis.get() == 0 ? now.wallMillis() - (now.steadyMillis() - startedMillis) : newestMillis.get();
@@ -139,6 +160,7 @@ public final class NodeBackups implements AutoCloseable {
     if (order.takenMillis() != 0 && List.of("", order.target()).contains(host.settings().target())) {
       newestMillis.accumulateAndGet(order.takenMillis(), Math::max);
       trouble = "";
+      gaps.onBackup();
     }
     var part = order.isOfSnapshot() ? snapshot : upload;
     if (part == null || !part.first.id().equals(order.id())) {
@@ -244,6 +266,7 @@ public final class NodeBackups implements AutoCloseable {
       throw new BackupException(BUSY);
     }
     try (var archive = new BackupArchive(address, host.settings())) {
+      changes.repeatView();
       var lines = new BackupRun(host, this::onOrder, UUID.randomUUID().toString(), name).upload(archive, isNamed);
       lines.forEach(line -> LOG.info("backup: {}", line));
       return String.join("\n", lines);
@@ -275,6 +298,9 @@ public final class NodeBackups implements AutoCloseable {
             triedMillis = now.wallMillis();
             lead(host.settings().target(), nameOf(due.getAsLong()), false);
           }
+        } else if (host.view().get().isFormed() && !isBusy() && gaps.isDue(now)) {
+          LOG.info("a backup begins, because none reaches the present");
+          lead(host.settings().target(), nameOf(host.wallMillis()), false);
         }
       } catch (InterruptedException stopped) {
         return;
@@ -288,11 +314,34 @@ public final class NodeBackups implements AutoCloseable {
   /** Without a confirmed time for long, the own clock counts. A backup matters more than its date. */
   private OptionalLong due(long triedMillis, Moment now) {
     var view = host.view().get();
-    return isUploading() || isCopying() || isLeading.get()
-        || !now.isConfirmed() && now.steadyMillis() - startedMillis < LOOK_MILLIS
-            ? OptionalLong.empty()
-            : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
-                now.wallMillis());
+    return isBusy() || !now.isConfirmed() && now.steadyMillis() - startedMillis < LOOK_MILLIS
+        ? OptionalLong.empty()
+        : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
+            now.wallMillis());
+  }
+
+  private boolean isBusy() { return isUploading() || isCopying() || isLeading.get(); }
+
+  /** A day of changes has thousands of objects. So each node deletes its own, on a thread that delays no backup. */
+  private void retainChanges() {
+    while (!threads.isShutdown()) {
+      try {
+        Thread.sleep(Math.min(LOOK_MILLIS, host.settings().schedule().everyMillis()));
+        var view = host.view().get();
+        if (host.changes().isOn() && view.isFormed() && host.time().get().isConfirmed()) {
+          try (var archive = new BackupArchive(host.settings().target(), host.settings())) {
+            if (view.serving().indexOf(view.self().id()) == 0) {
+              archive.retainChanges(host.cluster(), host.wallMillis());
+            }
+            new ChangeArchive(archive, host.cluster()).trim(view.self().id());
+          }
+        }
+      } catch (InterruptedException stopped) {
+        return;
+      } catch (BackupException failed) {
+        LOG.warn("old changes were not deleted: {}", failed.getMessage());
+      }
+    }
   }
 
   private void look() {

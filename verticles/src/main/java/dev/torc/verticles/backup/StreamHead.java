@@ -51,6 +51,15 @@ public record StreamHead(NodeId node, long id, long beginMillis, String reason, 
     return node + "-" + HexFormat.of().toHexDigits(id);
   }
 
+  StreamHead closedAt(long millis) {
+    return new StreamHead(node, id, beginMillis, reason, millis, last, epoch, hasLeft);
+  }
+
+  /** The head without the times up to this one. */
+  StreamHead after(long millis) {
+    return new StreamHead(node, id, Math.max(beginMillis, millis), reason, closedMillis, last, epoch, hasLeft);
+  }
+
   /** The head after one more segment. */
   StreamHead with(SegmentId segment) {
     return new StreamHead(node, id, beginMillis, reason, closedMillis, segment, epoch, hasLeft);

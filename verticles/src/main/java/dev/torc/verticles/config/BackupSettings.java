@@ -14,10 +14,11 @@ import java.util.Optional;
  * Backups at a target.
  *
  * @param target empty for none
+ * @param maxBacklogBytes of changes that wait for their upload
  * @param restore the backup or the moment from which a new node begins; empty for none
  */
-public record BackupSettings(String target, BackupSchedule schedule, int keep, long maxBytesPerSecond, String restore,
-    S3 s3) {
+public record BackupSettings(String target, BackupSchedule schedule, int keep, long maxBytesPerSecond,
+    long maxBacklogBytes, String restore, S3 s3) {
   public static final String TARGETS = "s3://BUCKET, s3://BUCKET/PREFIX, or the whole path of a mounted directory";
 
   private static final String GROUP = "torc.backup.";
@@ -35,6 +36,7 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
   public BackupSettings {
     Allowed.count(GROUP + "keep", keep, 1, 10_000);
     Allowed.bytes(GROUP + "max-rate", maxBytesPerSecond, 64 << 10, 10L << 30);
+    Allowed.bytes(GROUP + "max-backlog", maxBacklogBytes, 1 << 20, 1L << 40);
     if (!restore.isEmpty() && target.isEmpty()) {
       throw new ConfigException(GROUP + "restore", restore, RESTORES);
     }
@@ -53,11 +55,17 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
     var at = text(settings, "at", "([01]?\\d|2[0-3]):[0-5]\\d", "\"00:00\" to \"23:59\"").split(":", 2);
     return new BackupSettings(target.isEmpty() ? "" : checkedTarget(GROUP + "target", target),
         new BackupSchedule(everyMillis, 60_000 * (60 * Long.parseLong(at[0]) + Long.parseLong(at[1]))),
-        settings.count(GROUP + "keep"), settings.bytes(GROUP + "max-rate"), settings.text(GROUP + "restore"),
+        settings.count(GROUP + "keep"), settings.bytes(GROUP + "max-rate"), settings.bytes(GROUP + "max-backlog"),
+        settings.text(GROUP + "restore"),
         new S3(
             text(settings, "endpoint", "|https?://[\\w.:\\[\\]/-]+", "a URL with http or https, without credentials"),
             text(settings, "region", "[\\w-]*", "empty, or a name such as eu-central-1"),
             settings.text(GROUP + "access-key").strip(), settings.text(GROUP + "secret").strip()));
+  }
+
+  /** Whether the cluster makes backups by itself. Then its nodes upload their changes too. */
+  public boolean isScheduled() {
+    return !target.isEmpty() && schedule.everyMillis() > 0;
   }
 
   /** Empty unless {@link #restore} names a moment. */

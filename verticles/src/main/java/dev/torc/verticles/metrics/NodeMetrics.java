@@ -203,6 +203,14 @@ public final class NodeMetrics {
         () -> node.backups().ageSeconds().orElse(-1));
     gauge("torc.backup.overdue", "1 while a scheduled backup is half an interval late",
         () -> node.backups().isOverdue() ? 1 : 0);
+    gauge("torc.changes.lag.seconds", "how far this node's changes at the target are behind; -1 if it uploads none",
+        () -> node.backups().changes().lagSeconds().orElse(-1));
+    gauge("torc.changes.backlog.bytes", "changes that wait on the disk for their upload",
+        () -> node.engine().changes().backlogBytes());
+    counter("torc.changes.uploaded.bytes", "compressed changes that this node has uploaded",
+        () -> node.backups().changes().uploadedBytes());
+    gauge("torc.changes.late", "1 while the upload of changes is late, or a gap follows the last backup",
+        () -> node.backups().changesWarning().isPresent() ? 1 : 0);
   }
 
   private void watchHints(NodeState node) {

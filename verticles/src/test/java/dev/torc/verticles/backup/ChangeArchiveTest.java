@@ -28,13 +28,15 @@ class ChangeArchiveTest {
 
   @TempDir
   private Path root;
+  private BackupArchive backups;
   private ChangeArchive archive;
   private StreamHead head = new StreamHead(NODE, -9, 0, "it is new", 0, SegmentId.NONE, 1, false);
 
   /** Segment n has the row "n", was stored in hour n, and closes the hour before. */
   @BeforeEach
   void uploadFiveSegments() {
-    archive = new ChangeArchive(new BackupArchive(root.toString(), NodeConfig.of(Map.of()).backup()), "c1");
+    backups = new BackupArchive(root.toString(), NodeConfig.of(Map.of()).backup());
+    archive = new ChangeArchive(backups, "c1");
     for (int n = 1; n <= 5; n++) {
       head = append(n, Integer.toString(n));
     }
@@ -92,6 +94,54 @@ class ChangeArchiveTest {
     head = repeated;
     head = append(7, "7");
     assertThat(rows(6 * HOUR, Long.MAX_VALUE)).containsExactlyInAnyOrder("second", "first, and late", "7");
+  }
+
+  private void backUp(String name, String cluster, long takenMillis, boolean isNamed) {
+    backups.target.write("manifests/" + name + ".json",
+        new BackupManifest(name, name, cluster, takenMillis, takenMillis, 1_000, isNamed, List.of()).encoded());
+  }
+
+  @Test
+  void theRetentionKeepsWhatTheOldestScheduledBackupOfItsClusterNeeds() {
+    var first = Topology.first(Ring.of(List.of(new RingMember(NODE, 0, 1, "", "")), 1));
+    for (long epoch = 1; epoch <= 4; epoch++) {
+      archive.write(epoch * HOUR, new Topology(epoch, first.cluster(), first.members(), first.terms(), first.owners(),
+          first.moving(), first.since(), first.council(), first.users()));
+      archive.write(epoch * HOUR, PolicyTable.EMPTY);
+    }
+    var ended = archive.append(new StreamHead(new NodeId(8), 1, 0, "", HOUR, SegmentId.NONE, 1, true), HOUR, List.of());
+    archive.write(ended);
+    var foreign = new ChangeArchive(backups, "c2");
+    foreign.write(ended);
+    backUp("named", "c1", HOUR, true);
+    backUp("foreign", "c2", HOUR, false);
+    backUp("oldest", "c1", 3 * HOUR + 1_000, false);
+    backUp("newest", "c1", 5 * HOUR, false);
+
+    backups.retainChanges("c1", 6 * HOUR);
+    archive.trim(NODE);
+
+    assertThat(rows(3 * HOUR - 2_000, Long.MAX_VALUE)).containsExactly("3", "4", "5");
+    assertThat(root.resolve("changes/c1/segments").toFile().list()).containsExactly(head.name());
+    assertThat(root.resolve("changes/c1/segments/" + head.name()).toFile().list()).doesNotContain("1");
+    assertThat(backups.target.list("changes/c1/segments/")).hasSize(3);
+    assertThat(archive.heads(damaged -> {})).map(StreamHead::beginMillis).containsExactly(3 * HOUR - 2_001);
+    assertThat(archive.topologies()).map(ChangeArchive.Version::number).containsExactly(2L, 3L, 4L);
+    assertThat(archive.policies()).hasSize(3);
+    assertThat(foreign.heads(damaged -> {})).containsExactly(ended);
+  }
+
+  @Test
+  void theChangesGoWithTheLastBackupOfTheirCluster() {
+    backUp("one", "c1", HOUR, false);
+    backUp("two", "c1", 2 * HOUR, true);
+    backUp("foreign", "c2", HOUR, false);
+
+    backups.delete("one");
+    assertThat(rows(0, Long.MAX_VALUE)).hasSize(5);
+    backups.delete("two");
+
+    assertThat(backups.target.list("changes/")).isEmpty();
   }
 
   @Test

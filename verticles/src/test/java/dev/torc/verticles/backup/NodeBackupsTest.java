@@ -70,6 +70,7 @@ class NodeBackupsTest {
         var archive = new BackupArchive(target.toString(), settings);
         var backups = new NodeBackups(
             new BackupHost(settings, 5_000, node.state()::view, node.state().engine().backup(),
+                node.state().engine().changes(),
                 () -> new Moment(steadyMillis.get(), wallMillis.get()), () -> 0,
                 (peer, order) -> CompletableFuture.completedFuture(List.of())))) {
       backups.start();

@@ -42,6 +42,12 @@ final class ClosedTime {
     return closedMillis;
   }
 
+  /** As {@link Ledger#reopenTimes}. */
+  void reopen() {
+    refusedMillis = 0;
+    closedMillis = 0;
+  }
+
   boolean refuses(Batch batch, Moment now) {
     var header = batch.header();
     if (refusedMillis == 0 || header.timeMillis() > refusedMillis) {

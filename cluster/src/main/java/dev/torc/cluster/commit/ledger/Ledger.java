@@ -251,6 +251,11 @@ public final class Ledger<T> {
     return voting.closed().close(millis);
   }
 
+  /** Takes back all closed times, after a clock that was far ahead. The caller has ended their stream. */
+  public void reopenTimes() {
+    voting.closed().reopen();
+  }
+
   /** Answers all steps that wait, because this ledger is replaced. */
   public List<Answered<T>> close() {
     waiting.forEach(it -> answer(it.asked(), STILL_LOCKED));

@@ -39,8 +39,8 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
   public static NodeState of(NodeConfig config, SharedView shared, RocksEngine engine, NodeMemory memory,
       ClientRegistry clients, CommandMeters meters, String runId) {
     var backups = new NodeBackups(
-        new BackupHost(config.backup(), config.maxClockSkewMillis(), shared::current, engine.backup(), engine::now,
-            meters::processed,
+        new BackupHost(config.backup(), config.maxClockSkewMillis(), shared::current, engine.backup(),
+            engine.changes(), engine::now, meters::processed,
             (peer, order) -> clients.polls().askOne(peer, PeerMessage.Subject.BACKUP, order, shared)));
     var notifications = new Notifications(shared, clients, new Arrivals(shared, clients.blocked()),
         new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()),

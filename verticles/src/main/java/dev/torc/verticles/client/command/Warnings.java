@@ -96,6 +96,7 @@ public final class Warnings {
       warnings.add("catching up waits, because too few of the other replicas can be reached");
     }
     node.backups().warning().ifPresent(warnings::add);
+    node.backups().changesWarning().ifPresent(warnings::add);
     if (node.events().hasMergedLately()) {
       warnings.add("commands at level sloppy have merged within the last minute, because most replicas of their keys"
           + " could not be reached; they were not atomic");

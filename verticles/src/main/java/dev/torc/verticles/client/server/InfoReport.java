@@ -376,6 +376,8 @@ public final class InfoReport {
     line(text, "slots_unproven", node.upkeep().proof().unproven().size());
     line(text, "salvage", salvage());
     line(text, "backup_age_s", node.backups().ageSeconds().orElse(-1));
+    line(text, "changes_lag_s", node.backups().changes().lagSeconds().orElse(-1));
+    line(text, "changes_backlog_bytes", node.engine().changes().backlogBytes());
     line(text, "http_port", config.httpPort());
     line(text, "sentinels", sentinels(view, Member.SentinelPorts::plain));
     line(text, "sentinels_tls", sentinels(view, Member.SentinelPorts::tls));
