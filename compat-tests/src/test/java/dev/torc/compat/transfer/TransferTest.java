@@ -12,6 +12,7 @@ import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -598,6 +600,28 @@ class TransferTest {
     Files.writeString(directory.resolve("appendonlydir/appendonly.aof.2.incr.aof"), "*2\r\n",
         StandardOpenOption.APPEND);
     assertFails(run("import", directory.resolve("appendonlydir")), "is cut short behind byte");
+  }
+
+  /** A template, a hash with it, a set whose member expires, and a marked string. HIMPORT is logged as RESTORE. */
+  @Test
+  @Tag("long")
+  void theKeysOfRedis812ArriveOrAreNamed() throws IOException {
+    var file = directory.resolve("appendonly.aof");
+    var hex = HexFormat.ofDelimiter(" ");
+    try (var out = new PrintStream(Files.newOutputStream(file))) {
+      out.print("REDIS0017");
+      out.write(hex.parseHex("f2 05 01 01 61 20 01 68 05 01 78 23 01 73 09" + " 00".repeat(7)
+          + " 01 01 01 6d f1 00 01 7a 01 31 ff" + " 00".repeat(8)));
+      out.print("*5\r\n$7\r\nRESTORE\r\n$1\r\ni\r\n$1\r\n0\r\n$17\r\n");
+      out.write(hex.parseHex("1f 01 01 01 61 01 79 11" + " 00".repeat(9)));
+      out.print("\r\n$7\r\nREPLACE\r\n");
+    }
+    var imported = run("import", file);
+    assertThat(imported.exit()).as(imported.text()).isEqualTo(2);
+    assertThat(imported.text()).contains("skipped \"s\": members of the set expire");
+    try (var torc = cluster.connect(0)) {
+      assertThat(ask(torc, "HGET h a; HGET i a; GET z; EXISTS s")).containsExactly("x", "y", "1", 0L);
+    }
   }
 
   @Test

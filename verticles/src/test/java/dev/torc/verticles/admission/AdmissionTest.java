@@ -116,6 +116,7 @@ class AdmissionTest {
     assertThat(key("b")).isPresent().isEqualTo(key("a"));
     assertThat(nodes.log() + nodes.ask("b", PASSWORD, "INFO all") + nodes.ask("b", PASSWORD, "CONFIG GET *"))
         .contains("has logged in as default").doesNotContain(key("a").orElseThrow(), PASSWORD);
+    assertThat(nodes.log()).contains("Z user=- address=127.0.0.1:" + nodes.peerPort("b") + " db=0 command=JOIN \"b\"");
   }
 
   @Test
