@@ -36,8 +36,9 @@ public sealed interface BatchAnswer extends StoreAnswer {
    * A vote against the batch, because a committed batch had these of its requests.
    *
    * @param places of the committed batches. From format 4 on
+   * @param commitMillis the latest of their commit times, or {@link BatchHeader#NO_COMMIT_TIME}. From format 7 on
    */
-  record Done(List<KeptReply> replies, List<Place> places) implements BatchAnswer {
+  record Done(List<KeptReply> replies, List<Place> places, long commitMillis) implements BatchAnswer {
     public Optional<KeptReply> replyOf(long request) {
       return replies.stream().filter(kept -> kept.request() == request).findFirst();
     }

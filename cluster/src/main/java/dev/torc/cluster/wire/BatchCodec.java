@@ -75,7 +75,7 @@ public final class BatchCodec {
   /** From format 7 on. */
   private static final int CONFLICTING_WITH_HOLDERS = 13;
 
-  /** In place of the number of a header's lists, which is never 0. */
+  /** In place of the number of lists in places, which is never 0. */
   private static final int WITH_COMMIT_TIME = 0;
 
   private static final Verdict[] VERDICTS = Verdict.values();
@@ -156,8 +156,8 @@ public final class BatchCodec {
     switch (answer) {
       case BatchAnswer.Yes it -> writeNodes(it.unsettled(), out.u8(YES));
       case BatchAnswer.Conflicting it -> writeConflicts(it.conflicts(), out);
-      case BatchAnswer.Done it ->
-        writePlaces(it.places(), out.u8(DONE).all(it.replies(), BatchCodec::write));
+      case BatchAnswer.Done it -> writePlaces(it.places(),
+          writeCommitTime(it.commitMillis(), out.u8(DONE).all(it.replies(), BatchCodec::write)));
       case BatchAnswer.Fenced it -> out.u8(FENCED).i64(it.stampMillis());
       case BatchAnswer.Promised it ->
         out.u8(PROMISED).bool(it.hasVotedYes()).optional(it.accepted(), BatchCodec::write);
@@ -181,7 +181,7 @@ public final class BatchCodec {
       case CONFLICTING, CONFLICTING_WITH_HOLDERS -> new BatchAnswer.Conflicting(
           in.all(from -> new Conflict(Key.read(from), from.oneOf(Conflict.Kind.values()), readSlot(from),
               kind == CONFLICTING ? Optional.empty() : from.optional(BatchCodec::readNode))));
-      case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply), readPlaces(in));
+      case DONE -> readDone(in);
       case FENCED -> new BatchAnswer.Fenced(in.i64());
       case PROMISED -> new BatchAnswer.Promised(in.bool(), in.optional(BatchCodec::readProposal));
       case ACCEPTED -> new BatchAnswer.Accepted();
@@ -193,6 +193,25 @@ public final class BatchCodec {
       case ENDED -> new BatchAnswer.Ended(in.all(ByteReader::bytes), readOptionalLong(in));
       default -> throw new MalformedException("an answer about a batch of kind " + kind);
     };
+  }
+
+  private static BatchAnswer readDone(ByteReader in) {
+    var replies = in.all(BatchCodec::readReply);
+    long commitMillis = readCommitTime(in);
+    return new BatchAnswer.Done(replies, readPlaces(in), commitMillis);
+  }
+
+  /** It stands before places. */
+  private static ByteWriter writeCommitTime(long millis, ByteWriter out) {
+    return millis == BatchHeader.NO_COMMIT_TIME ? out : out.u8(WITH_COMMIT_TIME).varint(millis);
+  }
+
+  private static long readCommitTime(ByteReader in) {
+    if (in.peek() != WITH_COMMIT_TIME) {
+      return BatchHeader.NO_COMMIT_TIME;
+    }
+    in.u8();
+    return in.varint();
   }
 
   private static void writeConflicts(List<Conflict> conflicts, ByteWriter out) {
@@ -248,10 +267,7 @@ public final class BatchCodec {
   private static ByteWriter write(BatchHeader header, ByteWriter out) {
     out.i64(header.id()).varint(header.epoch()).varint(header.stampMillis()).varint(header.deadlineMillis())
         .varint(header.keepMillis()).varint(header.patienceMillis());
-    if (header.commitMillis() != BatchHeader.NO_COMMIT_TIME) {
-      out.u8(WITH_COMMIT_TIME).varint(header.commitMillis());
-    }
-    return writeNodes(header.voters(), writePlaces(header.places(), out));
+    return writeNodes(header.voters(), writePlaces(header.places(), writeCommitTime(header.commitMillis(), out)));
   }
 
   /** Most places share their replicas, so each list is written once. */
@@ -277,11 +293,7 @@ public final class BatchCodec {
     long deadlineMillis = in.varint();
     long keepMillis = in.varint();
     long patienceMillis = in.varint();
-    long commitMillis = BatchHeader.NO_COMMIT_TIME;
-    if (in.peek() == WITH_COMMIT_TIME) {
-      in.u8();
-      commitMillis = in.varint();
-    }
+    long commitMillis = readCommitTime(in);
     return new BatchHeader(id, epoch, stampMillis, deadlineMillis, keepMillis, patienceMillis, readPlaces(in),
         readNodes(in), commitMillis);
   }

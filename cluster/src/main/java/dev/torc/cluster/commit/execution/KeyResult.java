@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
+import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.version.Dot;
@@ -40,6 +41,13 @@ public record KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, Elem
 
   public VersionVector version() {
     return writes.isEmpty() ? copy.root.version() : writes.version();
+  }
+
+  /** With the writes as the replicas store them. */
+  @SuppressWarnings("ReferenceEquality")
+  public KeyResult committedBy(BatchHeader header) {
+    var committed = header.committed(writes);
+    return committed == writes ? this : new KeyResult(copy, committed, summary, elements);
   }
 
   /** Whether a value was read that no batch has written. Such a write may still be on its way to the other replicas. */

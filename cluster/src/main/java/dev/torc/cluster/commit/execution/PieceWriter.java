@@ -36,6 +36,7 @@ public final class PieceWriter {
   private HashedKeys keys = new HashedKeys();
   private HashedKeys states = new HashedKeys();
   private long bytes;
+  private long latestHlc;
 
   /** The piece that is being filled for some replicas. */
   private final class Open {
@@ -80,6 +81,7 @@ public final class PieceWriter {
     if (!keys.contains(hash)) {
       keys = keys.with(hash);
       states = states.with(state(hash, copy));
+      latestHlc = Math.max(latestHlc, copy.root.version().greatestHlc());
       open(copy.key, false).add(new KeyPart(copy.key, copy.fingerprint, anchor, StoredRecord.EMPTY));
     }
   }
@@ -101,6 +103,7 @@ public final class PieceWriter {
 
   /** A key whose elements are deleted comes last. Otherwise the replicas would drop these before they unlock. */
   void add(KeyResult key) {
+    latestHlc = Math.max(latestHlc, key.version().greatestHlc());
     if (key.leavesGarbage()) {
       last.add(key);
     } else {
@@ -148,6 +151,6 @@ public final class PieceWriter {
     byReplicas.values().forEach(Open::end);
     var quorums = new LinkedHashMap<PreferenceList, Place>();
     byPlace.keySet().forEach(place -> quorums.putIfAbsent(place.nodes(), place));
-    return new Round.Packed(pieces, List.copyOf(byPlace.keySet()), List.copyOf(quorums.values()));
+    return new Round.Packed(pieces, List.copyOf(byPlace.keySet()), List.copyOf(quorums.values()), latestHlc);
   }
 }

@@ -82,9 +82,10 @@ public final class Round<J> {
   /**
    * @param places of the keys in the pieces, each once
    * @param quorums one of these places for each list of replicas
+   * @param latestHlc in the versions of these keys
    */
-  public record Packed(List<Piece> pieces, List<Place> places, List<Place> quorums) {
-    static final Packed NONE = new Packed(List.of(), List.of(), List.of());
+  public record Packed(List<Piece> pieces, List<Place> places, List<Place> quorums, long latestHlc) {
+    static final Packed NONE = new Packed(List.of(), List.of(), List.of(), 0);
   }
 
   /**

@@ -51,6 +51,7 @@ final class Draft {
   private final List<Place> placeOf = new ArrayList<>();
   /** In place of keys and parts, if the batch is large. */
   final List<Piece> pieces;
+  private final long latestPackedHlc;
   /** Null until they are needed. */
   private List<Place> quorums;
   final List<NodeId> replicas;
@@ -72,6 +73,7 @@ final class Draft {
     jobs.addAll(group.jobs());
     keys.addAll(group.keys());
     pieces = group.packed().pieces();
+    latestPackedHlc = group.packed().latestHlc();
     int anchor = Slot.COUNT - 1;
     for (var job : jobs) {
       anchor = Math.min(anchor, job.id().request.anchor());
@@ -123,6 +125,24 @@ final class Draft {
       }
     }
     return !pieces.isEmpty();
+  }
+
+  boolean hasWrites() {
+    for (var part : parts) {
+      if (part.isWritten()) {
+        return true;
+      }
+    }
+    return pieces.stream().anyMatch(Piece::writes);
+  }
+
+  /** The latest reading in the versions of the keys that it reads or writes. */
+  long latestHlc() {
+    long latest = latestPackedHlc;
+    for (var key : keys) {
+      latest = Math.max(latest, key.version().greatestHlc());
+    }
+    return latest;
   }
 
   /** Whether it has run aside. Its lane then accounts for its keys and its memory. */

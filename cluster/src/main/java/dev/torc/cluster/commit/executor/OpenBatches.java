@@ -108,8 +108,8 @@ final class OpenBatches {
   private void commit(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, EventContext context) {
     // A batch that ended with its requests would lock its keys until a recovery.
     long leastMillis = Math.min(header.patienceMillis(), context.config().timeoutMillis());
-    context.open(
-        new CommitCoordination(draft, header, refusals, executor, Math.max(leastMillis, draft.leftMillis(context))));
+    context.open(new CommitCoordination(draft, CommitTimes.choose(draft, header, context), refusals, executor,
+        Math.max(leastMillis, draft.leftMillis(context))));
   }
 
   // ---- After the votes.
@@ -125,6 +125,7 @@ final class OpenBatches {
   /** A batch may have written to the keys since they were read. So a check leaves the cache alone then. */
   void onChecked(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_READ_AT_ONCE);
+    CommitTimes.onChecked(draft, context);
     discharge(draft);
     learnFence(votes, false, context);
     executor.retries.onPassed(votes, context);

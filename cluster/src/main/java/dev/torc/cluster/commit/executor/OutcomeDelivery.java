@@ -77,7 +77,7 @@ final class OutcomeDelivery {
       if (isVoter) {
         context.tell(replica, committed(Optional.empty()));
       }
-      context.open(new PieceHints(replica, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
+      context.open(new PieceHints(replica, header, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
     } else if (isVoter && isYesExpected(replica, context)) {
       // An answer to this step would say nothing about the writes.
       voting.add(replica);
@@ -196,8 +196,8 @@ final class OutcomeDelivery {
   private void keepHints(NodeId replica, EventContext context) {
     for (var part : draft.partsOf(replica)) {
       if (part.isWritten()) {
-        keeperOf(part.key(), replica, context)
-            .ifPresent(keeper -> context.tell(keeper, new HintStep.Keep(replica, part.key(), part.writes())));
+        var keep = new HintStep.Keep(replica, part.key(), header.committed(part.writes()));
+        keeperOf(part.key(), replica, context).ifPresent(keeper -> context.tell(keeper, keep));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.executor;
 
+import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.Piece;
 import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.coordination.operation.Coordination;
@@ -17,12 +18,14 @@ import java.util.Optional;
 /** Stores the pieces of a committed batch as hints for a replica that lacks them, one piece after the other. */
 final class PieceHints extends Coordination {
   private final NodeId owner;
+  private final BatchHeader header;
   private final Iterator<Piece> pieces;
   private final Optional<Spool> spool;
 
-  PieceHints(NodeId owner, List<Piece> pieces, long timeoutMillis) {
+  PieceHints(NodeId owner, BatchHeader header, List<Piece> pieces, long timeoutMillis) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.owner = owner;
+    this.header = header;
     this.pieces = pieces.stream().filter(Piece::writes).toList().iterator();
     this.spool = Piece.spoolOf(pieces);
     spool.ifPresent(Spool::retain);
@@ -41,8 +44,8 @@ final class PieceHints extends Coordination {
     }
     for (var part : BatchCodec.readPiece(pieces.next().parts().orElse(Bytes.EMPTY))) {
       if (part.isWritten()) {
-        OutcomeDelivery.keeperOf(part.key(), owner, context)
-            .ifPresent(keeper -> context.ask(this, keeper, new HintStep.Keep(owner, part.key(), part.writes())));
+        var keep = new HintStep.Keep(owner, part.key(), header.committed(part.writes()));
+        OutcomeDelivery.keeperOf(part.key(), owner, context).ifPresent(keeper -> context.ask(this, keeper, keep));
       }
     }
     if (openCalls() == 0) {

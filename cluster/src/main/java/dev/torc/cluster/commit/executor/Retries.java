@@ -13,6 +13,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -129,6 +130,7 @@ final class Retries {
     var holders = votes.done.keySet().stream().filter(node -> votes.done.get(node).replyOf(id).isPresent()).toList();
     if (!holders.isEmpty()) {
       var done = votes.done.get(holders.getFirst());
+      context.onSeen(Hlc.atMillis(done.commitMillis()));
       var level = execution.levels.strictest();
       if (level.isMajority() || (done.places().isEmpty() ? draft.places : done.places()).stream()
           .allMatch(place -> LevelCheck.isReached(level, place, holders::contains, context.ring()))) {

@@ -289,6 +289,7 @@ final class Voting {
   private Optional<StoreAnswer> duplicate(Batch batch) {
     var done = new ArrayList<KeptReply>(0);
     var places = new LinkedHashSet<Place>(0);
+    long commitMillis = BatchHeader.NO_COMMIT_TIME;
     for (var reply : batch.replies()) {
       var other = entries.findByRequest(reply.request());
       if (other != null && other.isLocking()) {
@@ -306,9 +307,10 @@ final class Voting {
         }
         done.add(kept.get());
         places.addAll(committed.orElseThrow().header().places());
+        commitMillis = Math.max(commitMillis, committed.orElseThrow().header().commitMillis());
       }
     }
-    return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places)));
+    return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places), commitMillis));
   }
 
   /** Whether another executor has taken over a request of a small batch. */

@@ -564,7 +564,7 @@ class LedgerTest {
     var again = new BatchStep.Prepare(new Batch(batch(reading()).header(), first.keys(), first.replies()), false);
     assertThat(ledger.ask(again)).isInstanceOf(StoreAnswer.Failed.class);
     end(first, Verdict.COMMITTED);
-    assertThat(ledger.ask(again)).isEqualTo(new BatchAnswer.Done(first.replies(), first.header().places()));
+    assertThat(ledger.ask(again)).isEqualTo(new BatchAnswer.Done(first.replies(), first.header().places(), 0));
   }
 
   @Test
@@ -671,7 +671,7 @@ class LedgerTest {
     ledger.nowMillis++;
     assertThat(
         copy.ask(new BatchStep.Prepare(new Batch(batch(reading()).header(), batch.keys(), batch.replies()), false)))
-        .isEqualTo(new BatchAnswer.Done(batch.replies(), batch.header().places()));
+        .isEqualTo(new BatchAnswer.Done(batch.replies(), batch.header().places(), 0));
   }
 
   @Test
