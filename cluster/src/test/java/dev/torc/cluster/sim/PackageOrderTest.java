@@ -14,7 +14,8 @@ class PackageOrderTest {
   private static final Path TESTS = Path.of("src/test/java/dev/torc/cluster");
   /** A package imports only from packages before it. */
   private static final List<String> ORDER = List.of("check", "sim/kernel", "sim/history", "sim/cluster", "sim/fault",
-      "sim/workload", "sim/oneserver", "sim/requirement", "sim", "sim/mutant", "sim/scenario", "sim/operator");
+      "sim/workload", "sim/oneserver", "sim/requirement", "sim", "sim/restore", "sim/mutant", "sim/scenario",
+      "sim/operator");
   private static final Pattern IMPORT = Pattern.compile("import (?:static )?dev\\.torc\\.cluster\\.([a-z.]+)\\.[A-Z]");
 
   @Test

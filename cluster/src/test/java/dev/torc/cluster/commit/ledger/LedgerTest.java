@@ -22,6 +22,7 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
@@ -357,6 +358,72 @@ class LedgerTest {
 
   private static BatchStep voteOn(Batch batch, int pieces) {
     return new BatchStep.PrepareStaged(new BatchStep.Prepare(batch, false), pieces);
+  }
+
+  // ---- The closed time.
+
+  @Test
+  void aLockHoldsTheClosedTimeBackUntilItsWritesAreMerged() {
+    var batch = timed(batch(writing()), 700);
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isEqualTo(YES);
+    ledger.restart();
+    assertThat(ledger.close(900)).isEqualTo(699);
+    ledger.holdsTasks = true;
+    end(batch, Verdict.COMMITTED);
+    assertThat(ledger.close(900)).isEqualTo(699);
+    ledger.finishTasks();
+    assertThat(ledger.close(900)).isEqualTo(900);
+    assertThat(ledger.close(800)).isEqualTo(900);
+  }
+
+  @Test
+  void aLockThatReturnsAfterAPowerCutReopensNoTime() {
+    end(voted(writing()), Verdict.COMMITTED);
+    assertThat(ledger.close(ledger.nowMillis)).isEqualTo(ledger.nowMillis);
+    ledger.losePower();
+    assertThat(ledger.close(0)).isEqualTo(ledger.nowMillis);
+  }
+
+  @Test
+  void aTimeThatIsClosedDuringTheVoteGetsNoYes() {
+    ledger.holdsTasks = true;
+    assertThat(ledger.answers(new BatchStep.Prepare(timed(batch(writing()), 700), false))).isEmpty();
+    assertThat(ledger.close(700)).isEqualTo(700);
+    assertThat(ledger.finishTasks()).singleElement().isInstanceOf(StoreAnswer.Failed.class);
+  }
+
+  @Test
+  void noFurtherTimeIsClosedUntilARefusedRequestHasReturned() {
+    ledger.close(700);
+    var late = timed(batch(writing()), 700);
+    assertThat(ledger.ask(new BatchStep.Prepare(late, false))).isInstanceOf(StoreAnswer.Failed.class);
+    assertThat(ledger.close(900)).isEqualTo(700);
+    var again = new Batch(batch(writing()).header().withCommitTime(701), late.keys(), late.replies());
+    assertThat(ledger.ask(new BatchStep.Prepare(again, false))).isEqualTo(YES);
+    end(again, Verdict.COMMITTED);
+    assertThat(ledger.close(900)).isEqualTo(900);
+  }
+
+  @Test
+  void aRefusedRequestIsAwaitedOnlyUntilItsDeadline() {
+    ledger.close(700);
+    ledger.ask(new BatchStep.Prepare(timed(batch(writing()), 700), false));
+    ledger.nowMillis += TIMEOUT_MILLIS;
+    ledger.answers();
+    assertThat(ledger.close(900)).isEqualTo(900);
+  }
+
+  @Test
+  void piecesHoldNoTimeBackAndReachTheCommitTimeOfTheirVote() {
+    var batch = timed(staged(writing()), 901);
+    assertThat(ledger.close(900)).isEqualTo(900);
+    assertThat(ledger.ask(voteOn(batch, 1))).isEqualTo(YES);
+    end(batch, Verdict.COMMITTED);
+    assertThat(ledger.records.records().get(KEY).version().greatestHlc()).isEqualTo(Hlc.atMillis(901));
+  }
+
+  private static Batch timed(Batch batch, long commitMillis) {
+    return new Batch(batch.header().withCommitTime(commitMillis), batch.keys(), batch.replies());
   }
 
   // ---- Votes.

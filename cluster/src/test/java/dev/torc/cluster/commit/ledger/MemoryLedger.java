@@ -48,6 +48,7 @@ final class MemoryLedger implements LedgerStore {
   boolean holdsTasks;
   boolean refusesRows;
   int writes;
+  private long closedMillis;
   private final List<RecordTask> begun = new ArrayList<>();
   private final Queue<RecordTask.Done> done = new ArrayDeque<>();
   private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
@@ -75,7 +76,13 @@ final class MemoryLedger implements LedgerStore {
   /** All written rows stay. */
   void restart() {
     ledger = new Ledger<>(this, locks, SKEW_MILLIS);
+    ledger.close(closedMillis);
     rows.forEach((name, value) -> ledger.load(name, value, now()));
+  }
+
+  long close(long millis) {
+    closedMillis = ledger.close(millis);
+    return closedMillis;
   }
 
   List<Long> halfMerged() {

@@ -21,6 +21,7 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.Change;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -239,6 +240,23 @@ public class Mutant {
 
   public long clockSkewMillis() {
     return SimConfig.SKEW_MILLIS;
+  }
+
+  /**
+   * How far ahead of its clock a node reserves clock readings on disk. If this were more than the clock limit, other
+   * nodes would refuse its readings after a restart.
+   */
+  public long leaseMillis() {
+    return 2_000;
+  }
+
+  public Change logged(SimNode node, Change change) {
+    return change;
+  }
+
+  /** The closed time that a node uploads. */
+  public long closeTime(Ledger<?> ledger, long millis) {
+    return ledger.close(millis);
   }
 
   /** The settings of the reaper. */

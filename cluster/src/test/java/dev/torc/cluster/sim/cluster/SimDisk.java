@@ -10,6 +10,7 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.Change;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.Hint;
@@ -21,6 +22,7 @@ import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.upkeep.Scheduler;
 import dev.torc.cluster.upkeep.StepQueues;
@@ -58,6 +60,9 @@ public final class SimDisk {
   private MemoryReplicaStore store;
   private final TreeMap<Bytes, Bytes> rows = new TreeMap<>();
   private final SimLedger ledger;
+  private final SimChanges changes;
+  /** While it copies a slot, it logs no changes. */
+  private boolean isFilling;
   private boolean failing;
   /** If true, half of the steps succeed while the disk fails. Otherwise only some reads do. */
   private boolean flaky;
@@ -85,6 +90,7 @@ public final class SimDisk {
     this.node = node;
     this.shards = newShards();
     this.ledger = new SimLedger(cluster, node, this);
+    this.changes = new SimChanges(node, this);
   }
 
   /** The steps of a part of the slots. */
@@ -122,6 +128,10 @@ public final class SimDisk {
 
   public SimLedger ledger() {
     return ledger;
+  }
+
+  public SimChanges changes() {
+    return changes;
   }
 
   Map<Bytes, Bytes> rows() {
@@ -206,6 +216,7 @@ public final class SimDisk {
     rows.clear();
     rows.putAll(otherRows);
     synced.become(store, rows);
+    changes.onDiskLost(false);
     ledger.reopen();
     cluster.oracle().onDiskLost(node.index(), seen);
   }
@@ -238,6 +249,7 @@ public final class SimDisk {
     }
     store = new MemoryReplicaStore(store.clock(), cluster.kernel().stream("replaced", node.index()));
     rows.clear();
+    changes.onDiskLost(true);
     synced.become(store, rows);
   }
 
@@ -355,6 +367,7 @@ public final class SimDisk {
         case Unsynced.OfRecord it -> cluster.oracle().onSynced(node.index(), it.key(), it.seen());
         case Unsynced.OfRow it -> {
         }
+        case Unsynced.OfChanges it -> changes.onSynced(it.row());
         case Unsynced.OfHint it -> cluster.oracle().onHintSynced(it.key(), it.hint().record());
       }
     }
@@ -383,7 +396,7 @@ public final class SimDisk {
       synced.bringBack(write, store, rows);
       switch (write) {
         case Unsynced.OfRecord it -> cluster.oracle().onRolledBack(node.index(), it.key(), byRights);
-        case Unsynced.OfRow it -> {
+        case Unsynced.OfRow _, Unsynced.OfChanges _ -> {
         }
         case Unsynced.OfHint it -> cluster.oracle().onHintRolledBack(node.index(), it.key(), it.hint().record(),
             synced.hint(it.id()).record(), byRights);
@@ -437,7 +450,10 @@ public final class SimDisk {
   /** The ledger and the executor borrow the store, so their steps do not wait in its queue. */
   StoreAnswer performNow(StoreStep step) {
     if (step instanceof SlotStep.Fill fill) {
-      return SlotStep.Fill.answer(fill.merges().stream().map(this::performNow).toList());
+      isFilling = true;
+      var answers = fill.merges().stream().map(this::performNow).toList();
+      isFilling = false;
+      return SlotStep.Fill.answer(answers);
     }
     stepsFrom.add(unsynced.size());
     boolean reads = step instanceof StoreStep.Fetch || step instanceof StoreStep.Look
@@ -488,7 +504,10 @@ public final class SimDisk {
     var elements = onKey.elements().stream().map(onKey.key()::element).toList();
     var elementsBefore = elements.stream().map(this::record).toList();
     var before = record(onKey.key());
+    var held = Parts.together(before, changes.isOn() ? onKey.elements() : List.of(),
+        id -> record(onKey.key().element(id)));
     var answer = cluster.mutant().perform(store, onKey, node.moment());
+    log(onKey, held, answer);
     var after = record(onKey.key());
     cluster.oracle().onStep(node.index(), onKey, answer, after);
     if (answer instanceof StoreAnswer.Lent lent) {
@@ -499,6 +518,13 @@ public final class SimDisk {
       onChanged(elements.get(i), elementsBefore.get(i), record(elements.get(i)));
     }
     return answer;
+  }
+
+  private void log(StoreStep step, StoredRecord before, StoreAnswer answer) {
+    if (changes.isOn() && !isFilling) {
+      Change.of(step, before, answer, store)
+          .ifPresent(change -> unsynced.add(new Unsynced.OfChanges(changes.onPerformed(change))));
+    }
   }
 
   private StoredRecord record(Key key) {
@@ -555,7 +581,10 @@ public final class SimDisk {
     var ids = keys.stream().flatMap(key -> step.owners().stream().map(owner -> new MemoryHints.Id(owner, key)))
         .toList();
     var before = ids.stream().map(id -> hints.getOrDefault(id, Hint.NONE)).toList();
+    var held = before.getFirst().withElements(changes.isOn() ? step.elements() : List.of(),
+        id -> hints.getOrDefault(new MemoryHints.Id(step.owners().getFirst(), step.key().element(id)), Hint.NONE));
     var answer = cluster.mutant().perform(store, step, node.moment());
+    log(step, held.record(), answer);
     for (int i = 0; i < ids.size(); i++) {
       var after = hints.getOrDefault(ids.get(i), Hint.NONE);
       if (after != before.get(i)) {

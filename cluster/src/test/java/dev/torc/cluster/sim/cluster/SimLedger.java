@@ -74,6 +74,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
 
   void open() {
     ledger = new Ledger<>(this, locks, SimConfig.SKEW_MILLIS);
+    cluster.mutant().closeTime(ledger, disk.changes().closedMillis());
     disk.rows().forEach((name, value) -> ledger.load(name, value, node.moment()));
   }
 
@@ -83,6 +84,10 @@ public final class SimLedger implements LedgerStore, LedgerState {
       deliver(ledger.close());
       open();
     }
+  }
+
+  long closeTime(long millis) {
+    return cluster.mutant().closeTime(ledger, millis);
   }
 
   void close() {

@@ -46,11 +46,6 @@ import java.util.stream.Stream;
  */
 public final class SimNode {
   private static final long NOON = 1_700_000_000_000L;
-  /**
-   * How far ahead of its clock a node reserves clock readings on disk. If this were more than the clock limit, other
-   * nodes would refuse its readings after a restart.
-   */
-  private static final long LEASE_MILLIS = 2_000;
   private static final long LOOKS_MILLIS = 1_000;
   private static final long LONGEST_ROUND_MILLIS = 30;
 
@@ -217,6 +212,7 @@ public final class SimNode {
   /** The node is no member any more. Its machine gets another disk, and joins as a new node. */
   void leave() {
     cluster.kernel().trace(() -> index + " left the cluster");
+    disk.changes().uploadLast();
     stop(false);
     cluster.links().drop(index);
     id = cluster.newId(index);
@@ -476,7 +472,7 @@ public final class SimNode {
   }
 
   private void lease() {
-    ceiling = Math.max(ceiling, Hlc.atMillis(moment().wallMillis() + LEASE_MILLIS));
+    ceiling = Math.max(ceiling, Hlc.atMillis(moment().wallMillis() + cluster.mutant().leaseMillis()));
   }
 
   /** An event of the background tasks. */

@@ -30,6 +30,8 @@ final class Synced {
       case Unsynced.OfRecord it -> put(records, it.key(), it.record().isEmpty() ? null : it.record());
       case Unsynced.OfRow it -> put(rows, it.row().name(), it.row().value().orElse(null));
       case Unsynced.OfHint it -> put(hints, it.id(), it.hint().isNone() ? null : it.hint());
+      case Unsynced.OfChanges it -> {
+      }
     }
   }
 
@@ -39,6 +41,8 @@ final class Synced {
       case Unsynced.OfRecord it -> put(store.records(), it.key(), records.get(it.key()));
       case Unsynced.OfRow it -> put(ledger, it.row().name(), rows.get(it.row().name()));
       case Unsynced.OfHint it -> put(store.hints().all(), it.id(), hints.get(it.id()));
+      case Unsynced.OfChanges it -> {
+      }
     }
   }
 
