@@ -8,6 +8,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.restore.Archive;
@@ -16,6 +17,7 @@ import dev.torc.cluster.storage.BatchStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -163,6 +165,18 @@ class RestoreScheduleTest {
     test.prefer(1, 1);
     test.run(1, "SET k v");
     assertThat(times).containsOnly(commitMillis);
+  }
+
+  @Test
+  void aFenceDelaysNoWriteInARestore() {
+    assertOnlyMutantFails(RestoreMutant.TAKES_THE_STAMP, test -> {
+      var fence = new BatchStep.Fence(new SlotRange(0, 0), test.archive.nowMillis() + SimConfig.SKEW_MILLIS,
+          OptionalLong.empty());
+      test.cluster.nodes().forEach(node -> node.perform(new Effect.Store(Effect.Store.UNANSWERED, fence)));
+      test.pass(100);
+      test.run("SET k v");
+      return test.restored(test.archive.nowMillis());
+    }, List.of("v"));
   }
 
   @Test
