@@ -310,7 +310,9 @@ final class Voting {
         commitMillis = Math.max(commitMillis, committed.orElseThrow().header().commitMillis());
       }
     }
-    return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places), commitMillis));
+    return done.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new BatchAnswer.Done(done, List.copyOf(places), commitMillis));
   }
 
   /** Whether another executor has taken over a request of a small batch. */

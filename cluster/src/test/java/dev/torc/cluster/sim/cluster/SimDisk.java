@@ -396,7 +396,7 @@ public final class SimDisk {
       synced.bringBack(write, store, rows);
       switch (write) {
         case Unsynced.OfRecord it -> cluster.oracle().onRolledBack(node.index(), it.key(), byRights);
-        case Unsynced.OfRow _, Unsynced.OfChanges _ -> {
+        case Unsynced.OfRow _,Unsynced.OfChanges _ -> {
         }
         case Unsynced.OfHint it -> cluster.oracle().onHintRolledBack(node.index(), it.key(), it.hint().record(),
             synced.hint(it.id()).record(), byRights);

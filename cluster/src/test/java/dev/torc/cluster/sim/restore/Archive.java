@@ -48,7 +48,8 @@ public final class Archive {
     this.cluster = cluster;
     this.mutant = mutant;
     this.startMillis = cluster.node(0).moment().wallMillis();
-    backups.add(new Backup(new Coverage.Base("empty", startMillis - SKEW_MILLIS, startMillis - SKEW_MILLIS), List.of()));
+    backups
+        .add(new Backup(new Coverage.Base("empty", startMillis - SKEW_MILLIS, startMillis - SKEW_MILLIS), List.of()));
     for (var node : cluster.nodes()) {
       node.disk().changes().logTo(this::add, performed::add);
       cluster.kernel().every(cluster.kernel().stream("uploads", node.index()).between(500, 2_500), () -> {

@@ -200,7 +200,8 @@ final class RestoreSimulation {
 
   /** Only small clusters wait for the reaper, because that takes most of a run's time. */
   private void createAfterReaping() {
-    BooleanSupplier isAnyReaped = () -> Business.TAGS.stream().anyMatch(tag -> isHeld(tag + "lives") && !isHeld(tag + "life"));
+    BooleanSupplier isAnyReaped = () -> Business.TAGS.stream()
+        .anyMatch(tag -> isHeld(tag + "lives") && !isHeld(tag + "life"));
     kernel.await(cluster.nodes().size() == 3 ? MAX_REAPING_MILLIS : 0, 1_000, isAnyReaped);
     note(Event.REAPED_SET, isAnyReaped.getAsBoolean());
     Business.TAGS.forEach(tag -> sendAt(0, () -> business.addMember(tag)));

@@ -154,7 +154,8 @@ class RestoreScheduleTest {
     test.prefer(0, 0);
     test.send(2, "SET source v");
     test.passUntil(() -> !forwards.isEmpty());
-    test.cluster.node(2).perform(new Effect.Send(test.cluster.node(1).id(), ((Effect.Send) forwards.getFirst()).message()));
+    test.cluster.node(2)
+        .perform(new Effect.Send(test.cluster.node(1).id(), ((Effect.Send) forwards.getFirst()).message()));
     steps.awaitOne();
     answers.awaitOne();
     long commitMillis = Collections.max(times);
