@@ -57,14 +57,15 @@ except() {
   grep 'Test\.java$' | grep -vE "/($1)\.java$"
 }
 
-# SimulationTest and OneServerSimulationTest demand shares of successful requests, and rare events.
+# The first three simulations demand shares of successful requests, and rare events.
 # These vary too much among fewer seeds.
 idle_samples() {
   local file
   echo "0 cluster/SimulationTest sim.from=$(new_seed) sim.seeds=100"
   echo "0 cluster/OneServerSimulationTest sim.from=$(new_seed) sim.seeds=100"
+  echo "0 cluster/RestoreSimulationTest sim.from=$(new_seed) sim.seeds=50"
   for file in $(sources_with '\bSeeds\.of\(|\bCollectionSimulationTest\.check\(' |
-    except '(OneServer)?SimulationTest' | shuf); do
+    except '(OneServer|Restore)?SimulationTest' | shuf); do
     step_of "$file" "sim.from=$(new_seed)"
   done
   # The full size of DetectionScaleTest is a part of its own.
