@@ -88,7 +88,7 @@ public record RestorePoint(BackupManifest backup, long atMillis) {
     var coverages = histories.stream().map(ChangeHistory::coverage).filter(it -> it.latest().isPresent()).toList();
     if (coverages.isEmpty()) {
       return new BackupException(source + " has no moment that can be restored. That needs a backup at backup.target,"
-          + " and the changes that the nodes upload there while backup.every is not 0");
+          + " and the changes that followed it. The nodes upload these within some seconds, unless backup.every is 0");
     }
     long millis = time.millis().orElseThrow();
     return new BackupException(

@@ -3,14 +3,18 @@ package dev.torc.verticles.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.verticles.OneNode;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.config.RestoreTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +79,29 @@ class S3TargetTest {
 
     assertThat(cloud.logins).singleElement().asString().contains("AssumeRoleWithWebIdentity", "token-of-the-pod");
     assertThat(cloud.authorizations).singleElement().asString().contains("Credential=" + MockCloud.SESSION_KEY + "/");
+  }
+
+  @Test
+  void aNodeRestoresAMomentFromTheBucket() {
+    var keys = new HashMap<>(Map.of("backup.target", "s3://bucket", "backup.endpoint", cloud.url(), "backup.region",
+        "local", "backup.access-key", "mock", "backup.secret", "mock", "clock.max-skew", "100 ms"));
+    try (var node = OneNode.start(files, keys); var client = node.connect(); var archive = archive("mock")) {
+      client.askAll("SADD set old", "KV.BACKUP UPLOAD night s3://bucket", "DEL set", "SADD set new",
+          "KV.POLICY SET cart: WRITE ONE");
+      var moment = Instant.ofEpochMilli(System.currentTimeMillis() + 200);
+      while (System.currentTimeMillis() < moment.toEpochMilli() + 200) {
+        client.askAll("INCR busy");
+      }
+      client.askAll("FLUSHALL", "KV.POLICY DEL cart:");
+      RestorePoint.choose(archive, new RestoreTime("", OptionalLong.of(System.currentTimeMillis()), false),
+          BackupArchive.LATEST, _ -> {});
+      keys.putAll(Map.of("backup.every", "0", "backup.restore", moment.toString()));
+    }
+
+    try (var node = OneNode.start(scratch, keys); var client = node.connect()) {
+      assertThat(client.askAll("SMEMBERS set").getFirst()).contains("new").doesNotContain("old");
+      assertThat(client.askAll("KV.POLICY LIST").getFirst()).contains("cart:");
+    }
   }
 
   @Test
