@@ -8,7 +8,7 @@ import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.table.DiskKey;
-import dev.torc.engine.table.MetaKey;
+import dev.torc.engine.table.TableCursor;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import java.nio.ByteBuffer;
@@ -16,9 +16,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -38,9 +38,10 @@ public final class SortedChanges implements AutoCloseable {
   private final Path directory;
   private final Options options;
   private final WriteOptions writes;
+  private final ReadOptions reads;
   private final RocksDB db;
   /** For {@link #replay}; null before its first call. */
-  private RocksIterator lookup;
+  private TableCursor lookup;
 
   /** @param directory is new */
   public SortedChanges(Path directory) {
@@ -56,6 +57,7 @@ public final class SortedChanges implements AutoCloseable {
       throw failure(failed);
     }
     writes = new WriteOptions().setDisableWAL(true);
+    reads = new ReadOptions();
   }
 
   /** @param change may have elements */
@@ -99,44 +101,58 @@ public final class SortedChanges implements AutoCloseable {
   /** The different changes of keys. Those of their elements do not count. */
   public long count() {
     long count = 0;
-    try (var entries = db.newIterator()) {
-      for (entries.seekToFirst(); isValid(entries); entries.next()) {
+    try (var entries = iterate()) {
+      for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         count += DiskKey.parse(diskKeyOf(entries.key()), 0).isElement() ? 0 : 1;
       }
+    } catch (RocksDBException failed) {
+      throw failure(failed);
     }
     return count;
   }
 
+  private TableCursor iterate() {
+    return new TableCursor(db, db.getDefaultColumnFamily(), reads);
+  }
+
   /** Passes the changes of one key. */
   void replay(Key key, KeyCopies into) {
-    lookup = lookup == null ? db.newIterator() : lookup;
-    lookup.seek(prefixOf(key).toArray());
+    lookup = lookup == null ? iterate() : lookup;
+    seek(lookup, prefixOf(key).toArray());
     replay(lookup, key, into);
   }
 
-  private void replay(RocksIterator entries, Key key, KeyCopies into) {
+  private void seek(TableCursor entries, byte[] name) {
+    try {
+      entries.seek(name);
+    } catch (RocksDBException failed) {
+      throw failure(failed);
+    }
+  }
+
+  private void replay(TableCursor entries, Key key, KeyCopies into) {
     var prefix = prefixOf(key).toArray();
-    for (; isValid(entries); entries.next()) {
-      var name = entries.key();
-      if (!MetaKey.startsWith(name, prefix)) {
-        return;
+    try {
+      for (; entries.isValid() && entries.keyHas(0, prefix); entries.next()) {
+        into.replay(key, RecordCodec.decode(entries.value()), ByteBuffer.wrap(entries.key()).getLong(prefix.length));
       }
-      into.replay(key, RecordCodec.decode(entries.value()), ByteBuffer.wrap(name).getLong(prefix.length));
+    } catch (RocksDBException failed) {
+      throw failure(failed);
     }
   }
 
   /** Passes all keys in their order on disk. */
   final class Cursor implements AutoCloseable {
-    private final RocksIterator entries = db.newIterator();
+    private final TableCursor entries = iterate();
     private byte[] key;
 
     Cursor() {
-      entries.seekToFirst();
+      seek(entries, new byte[0]);
       readKey();
     }
 
     private void readKey() {
-      key = isValid(entries) ? diskKeyOf(entries.key()) : null;
+      key = entries.isValid() ? diskKeyOf(entries.key()) : null;
     }
 
     /** As on disk; null at the end. */
@@ -156,19 +172,6 @@ public final class SortedChanges implements AutoCloseable {
     }
   }
 
-  /** An iterator also ends at an error, which must not pass as the end of the changes. */
-  private boolean isValid(RocksIterator entries) {
-    if (entries.isValid()) {
-      return true;
-    }
-    try {
-      entries.status();
-      return false;
-    } catch (RocksDBException failed) {
-      throw failure(failed);
-    }
-  }
-
   private EngineException failure(RocksDBException failed) {
     return new EngineException("the changes cannot be sorted in " + directory + ": " + EngineException.line(failed),
         failed);
@@ -176,7 +179,7 @@ public final class SortedChanges implements AutoCloseable {
 
   @Override
   public void close() {
-    try (options; db; writes) {
+    try (options; db; writes; reads) {
       if (lookup != null) {
         lookup.close();
       }

@@ -108,7 +108,8 @@ final class OwnRestore {
 
   private Source configured(BackupArchive archive) {
     return config.backup().restoreTime()
-        .map(time -> Source.of(RestorePoint.choose(archive, time, BackupArchive.LATEST, OwnRestore::log)))
+        .map(time -> Source.of(RestorePoint.choose(archive, time, BackupArchive.LATEST, SystemClock::wallMillis,
+            OwnRestore::log)))
         .orElseGet(() -> Source.of(archive.named(config.backup().restore())));
   }
 

@@ -100,7 +100,8 @@ public final class Coverage {
 
   /** When keys may have had each N. 0 is that of the cluster. */
   private Map<Integer, List<Range>> inUse(List<Dated<List<Integer>>> counts) {
-    var times = new TreeMap<>(Map.of(0, List.of(Times.ALL)));
+    var times = new TreeMap<Integer, List<Range>>();
+    times.put(0, List.of(Times.ALL));
     for (int i = 0; i < counts.size(); i++) {
       for (int count : counts.get(i).value.get()) {
         times.merge(count, List.of(inForce(counts, i)), (earlier, added) -> Times.union(List.of(earlier, added)));

@@ -34,7 +34,7 @@ public final class TableCursor implements AutoCloseable {
   private boolean isPaused;
   private boolean isReversed;
 
-  TableCursor(RocksDB db, ColumnFamilyHandle table, ReadOptions options) {
+  public TableCursor(RocksDB db, ColumnFamilyHandle table, ReadOptions options) {
     this.limits = null;
     this.entries = db.newIterator(table, options);
   }

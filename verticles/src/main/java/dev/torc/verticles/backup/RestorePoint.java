@@ -3,12 +3,12 @@ package dev.torc.verticles.backup;
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.Replay;
 import dev.torc.verticles.config.RestoreTime;
-import dev.torc.verticles.time.SystemClock;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /** A moment that can be restored, and the backup from which its replay begins. */
@@ -24,20 +24,21 @@ public record RestorePoint(BackupManifest backup, long atMillis) {
    * @param name of the backup to begin with, or {@link BackupArchive#LATEST} for the latest one that reaches the time
    * @throws BackupException if the time cannot be restored, or if several clusters have it
    */
-  public static RestorePoint choose(BackupArchive archive, RestoreTime time, String name, Consumer<String> notes) {
-    if (time.millis().orElse(0) > SystemClock.wallMillis()) {
+  public static RestorePoint choose(BackupArchive archive, RestoreTime time, String name, LongSupplier wallMillis,
+      Consumer<String> notes) {
+    if (time.millis().orElse(0) > wallMillis.getAsLong()) {
       throw new BackupException(time.text() + " is in the future: it means " + describe(time.millis().getAsLong())
-          + ", and it is " + Instant.ofEpochSecond(SystemClock.wallMillis() / 1_000) + " now");
+          + ", and it is " + Instant.ofEpochSecond(wallMillis.getAsLong() / 1_000) + " now");
     }
     var histories = histories(archive, name, damage -> notes.accept("Warning: " + damage.getMessage()));
-    if (points(histories, time).isEmpty() && isOnItsWay(histories, time)) {
+    if (points(histories, time).isEmpty() && isOnItsWay(histories, time, wallMillis.getAsLong())) {
       notes
           .accept("Waiting for the nodes to upload the changes up to " + Instant.ofEpochMilli(time.millis().getAsLong())
               + ".");
       do {
         LockSupport.parkNanos(POLL_NANOS);
         histories = histories(archive, name, _ -> {});
-      } while (points(histories, time).isEmpty() && isOnItsWay(histories, time));
+      } while (points(histories, time).isEmpty() && isOnItsWay(histories, time, wallMillis.getAsLong()));
     }
     var points = points(histories, time);
     if (points.size() > 1 || points.size() == 1 && time.millis().isEmpty() && histories.size() > 1) {
@@ -77,11 +78,11 @@ public record RestorePoint(BackupManifest backup, long atMillis) {
     }).toList();
   }
 
-  private static boolean isOnItsWay(List<ChangeHistory> histories, RestoreTime time) {
+  private static boolean isOnItsWay(List<ChangeHistory> histories, RestoreTime time, long nowMillis) {
     long millis = time.millis().orElse(0);
     return histories.stream().anyMatch(history -> history.coverage().gaps().getLast().contains(millis)
         && history.backups().stream().anyMatch(it -> it.copiedMillis() + history.skewMillis() <= millis)
-        && SystemClock.wallMillis() - millis < Math.min(UPLOAD_MILLIS + 2 * history.skewMillis(), MAX_WAIT_MILLIS));
+        && nowMillis - millis < Math.min(UPLOAD_MILLIS + 2 * history.skewMillis(), MAX_WAIT_MILLIS));
   }
 
   private static BackupException refusal(String source, RestoreTime time, List<ChangeHistory> histories) {

@@ -4,10 +4,8 @@ import dev.torc.cluster.restore.BackupSchedule;
 import dev.torc.protocol.command.parse.server.BackupParsing;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
-import dev.torc.verticles.time.SystemClock;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /**
@@ -78,11 +76,10 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
     if (restore.isEmpty() || BackupParsing.isName(restore)) {
       return Optional.empty();
     }
-    var now = Instant.ofEpochMilli(SystemClock.wallMillis()).truncatedTo(ChronoUnit.SECONDS);
-    var time = RestoreTime.parse(GROUP + "restore", restore, now.atZone(ZoneId.systemDefault()), RESTORES);
+    var time = RestoreTime.parse(GROUP + "restore", restore, Instant.EPOCH.atZone(ZoneId.systemDefault()), RESTORES);
     if (time.dependsOnNow()) {
       throw ConfigException.line(GROUP + "restore = " + restore + " would mean another moment at each start of a node."
-          + " Write the date too. At present it means " + Instant.ofEpochMilli(time.millis().getAsLong()));
+          + " Write a date and a time, such as \"2027-01-08T14:30:00Z\"");
     }
     return Optional.of(time);
   }

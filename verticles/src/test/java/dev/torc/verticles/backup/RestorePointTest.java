@@ -92,7 +92,7 @@ class RestorePointTest {
   private RestorePoint choose(String time, String backup) {
     var text = time.equals("latest") || time.length() > 5 ? time : "1970-01-01 " + time;
     return RestorePoint.choose(archive, RestoreTime.parse("--at", text, ZonedDateTime.now(ZoneOffset.UTC), ""), backup,
-        notes::add);
+        System::currentTimeMillis, notes::add);
   }
 
   private ChangeDownload download(String time) throws IOException {

@@ -94,7 +94,7 @@ class S3TargetTest {
       }
       client.askAll("FLUSHALL", "KV.POLICY DEL cart:");
       RestorePoint.choose(archive, new RestoreTime("", OptionalLong.of(System.currentTimeMillis()), false),
-          BackupArchive.LATEST, _ -> {});
+          BackupArchive.LATEST, System::currentTimeMillis, _ -> {});
       keys.putAll(Map.of("backup.every", "0", "backup.restore", moment.toString()));
     }
 

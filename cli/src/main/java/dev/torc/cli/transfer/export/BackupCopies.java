@@ -6,6 +6,7 @@ import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.backup.BackupDownload;
 import dev.torc.verticles.backup.ChangeDownload;
 import dev.torc.verticles.backup.RestorePoint;
+import dev.torc.verticles.time.SystemClock;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +46,8 @@ public record BackupCopies(List<Path> directories, Optional<BackupDownload> down
     }
     Consumer<String> warnings = warning -> notes.accept("Warning: " + warning);
     try (var archive = options.open(sources.getFirst()).retrying(warnings)) {
-      var point = choice.time().map(time -> RestorePoint.choose(archive, time, choice.name(), notes));
+      var point = choice.time()
+          .map(time -> RestorePoint.choose(archive, time, choice.name(), SystemClock::wallMillis, notes));
       point.ifPresent(it -> notes.accept("Restoring " + it + "."));
       var manifest = point.map(RestorePoint::backup).orElseGet(() -> archive.named(choice.name()));
       notes.accept("Downloading the backup " + manifest + ", " + manifest.bytes() + " bytes.");
