@@ -9,7 +9,6 @@ import dev.torc.cli.transfer.source.RedisSource;
 import dev.torc.cli.transfer.source.ReplicaLink;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.TransferException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -114,8 +113,9 @@ record ImportIdentity(ImportContext context) {
   /** Fails unless the cluster has all that the import has written. */
   void checkCluster() {
     var id = context.cluster().id();
-    if (saved(CLUSTER).isEmpty()) {
-      adopt(id);
+    if (saved(CLUSTER).isEmpty() && !id.isEmpty()) {
+      throw new TransferException(context.state().directory() + " names no cluster, because a release before format 4"
+          + " has begun the import. Remove the directory to begin again");
     } else if (!saved(CLUSTER).equals(id)) {
       throw new TransferException("the import has written into the cluster " + saved(CLUSTER) + ", but this is " + id
           + ". Name a node of that cluster, or remove " + context.state().directory() + " to begin again");
@@ -123,21 +123,6 @@ record ImportIdentity(ImportContext context) {
         && Answers.number(context.cluster().connect().askOne(0, "EXISTS", context.ownKey(MARKED))) == 0) {
       throw context.state().lost("the cluster was emptied during the import: it lacks " + context.ownKey(MARKED));
     }
-  }
-
-  /** A directory of format 3 names no cluster. A checkpoint is evidence. Without one, all keys are loaded again. */
-  private void adopt(String id) {
-    var values = new HashMap<>(Map.of(CLUSTER, id));
-    var names = context.state().names();
-    if (names.stream().noneMatch(name -> name.endsWith(".begun"))) {
-      names.stream().filter(name -> name.endsWith(".place") || name.equals(ImportRun.COMPLETE))
-          .forEach(name -> values.put(name, ""));
-      values.put(EMPTY, Boolean.toString(context.cluster().keys() == 0));
-    } else {
-      context.report().problem("keys may have expired too early, because an earlier release has begun this import."
-          + " Compare with --verify");
-    }
-    context.state().put(values);
   }
 
   /** Removes the keys that the import has in the cluster for itself. */
