@@ -21,7 +21,7 @@ public record Conflict(Key key, Kind kind, int anchor, Optional<NodeId> holder) 
     BUSY,
     /** The replica holds another state than the executor has read. */
     DIFFERS,
-    /** A long script claims or locks the key. From format 4 on. */
+    /** A long script claims or locks the key. */
     LONG
   }
 

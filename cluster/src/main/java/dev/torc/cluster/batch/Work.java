@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /** What an ordered request does to its keys. */
 public sealed interface Work {
-  /** Its reply is empty. Once replicas keep that, no other work is applied under the same id. From format 5 on. */
+  /** Its reply is empty. Once replicas keep that, no other work is applied under the same id. */
   Work NOTHING = new Program(Bytes.EMPTY);
 
   /** The size of what it carries. */

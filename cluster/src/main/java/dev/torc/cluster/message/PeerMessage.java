@@ -97,31 +97,31 @@ public sealed interface PeerMessage {
     AWAITED,
     /** A key has got an element that clients of the receiver wait for. */
     ADDED,
-    /** Clients of the sender cache keys, so it wants to know which keys change. From format 3 on. */
+    /** Clients of the sender cache keys, so it wants to know which keys change. */
     TRACKING,
     /** The answer to it, and each later report. */
     CHANGED,
-    /** A question about the slow log. From format 3 on. */
+    /** A question about the slow log. */
     SLOW_LOG,
-    /** A question about the figures that the console shows. From format 3 on. */
+    /** A question about the figures that the console shows. */
     FIGURES,
-    /** A waiting client of the sender is overtaken, or waits no more. From format 4 on. */
+    /** A waiting client of the sender is overtaken, or waits no more. */
     PRECEDENCE,
-    /** A question that ends the long scripts of the receiver. From format 4 on. */
+    /** A question that ends the long scripts of the receiver. */
     KILL,
-    /** The masters that the Sentinel protocol names. From format 4 on. */
+    /** The masters that the Sentinel protocol names. */
     MASTERS,
-    /** A question that has the receiver do its part of a backup. From format 4 on. */
+    /** A question that has the receiver do its part of a backup. */
     BACKUP,
-    /** The receipt of a pop, or its withdrawal. From format 4 on. */
+    /** The receipt of a pop, or its withdrawal. */
     RECEIPT,
-    /** A question that shows only that the receiver runs. From format 4 on. */
+    /** A question that shows only that the receiver runs. */
     PRESENCE,
-    /** Clients of the sender wait in XREAD for these streams. From format 5 on. */
+    /** Clients of the sender wait in XREAD for these streams. */
     FOLLOWED,
     /** The answer to it: entries that were added to such streams. */
     ENTRIES,
-    /** A question that is answered when a changed setting is in force at the receiver. From format 5 on. */
+    /** A question that is answered when a changed setting is in force at the receiver. */
     SETTING,
     /** The slot map of the sender announces these slots at the receiver, unlike usual. From format 7 on. */
     STAND_IN,
@@ -138,7 +138,7 @@ public sealed interface PeerMessage {
   }
 
   /**
-   * A notice that concerns no data. It may be lost. From format 2 on.
+   * A notice that concerns no data. It may be lost.
    *
    * @param name of the channel, or of the question. For a key that has expired, it is the wall time of the sender
    */

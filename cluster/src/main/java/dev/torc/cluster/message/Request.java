@@ -140,9 +140,7 @@ public sealed interface Request {
    * @param anchor the slot whose executor it is sent to
    * @param leftMillis the time that the executor has
    * @param mayTakeLonger whether the executor may answer {@link Outcome.LacksTime}
-   * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}.
-   *   From format 4 on
-   * @param extension from format 5 on
+   * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}
    * @param sinceMillis the wall time of its first send, under any id. Long requests take their turns by it
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
@@ -375,7 +373,7 @@ public sealed interface Request {
 
   /**
    * The operator accepts what these slots (ascending) have lost. The outcome is {@link Outcome.Counted}: how many nodes
-   * have taken that. From format 5 on.
+   * have taken that.
    */
   record AcceptLoss(List<SlotRange> ranges) implements Request {}
 }

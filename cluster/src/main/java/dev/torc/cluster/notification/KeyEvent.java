@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * writes.
  */
 public record KeyEvent(Kind kind, Key key) {
-  /** In the place of a number: the letter and the word follow. From format 3 on. */
+  /** In the place of a number: the letter and the word follow. */
   private static final int NAMED = 255;
   /** The kinds that nodes send as their places in this list: the letter, then the word. */
   private static final List<Kind> NUMBERED = Stream.of("$set", "$setrange", "$setbit", "$incrby", "$incrbyfloat",

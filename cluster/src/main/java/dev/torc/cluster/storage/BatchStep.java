@@ -25,7 +25,7 @@ public sealed interface BatchStep extends StoreStep {
    *
    * @param isRepeated whether earlier batches of these requests have found the keys changed
    * @param isNear whether the executor has synced its own yes, and one more is a majority of each key. A yes then also
-   *   accepts {@link Proposal#NEAR}. From format 5 on
+   *   accepts {@link Proposal#NEAR}
    * @param bid empty if the batch passes all leases, and asks for none
    */
   record Prepare(Batch batch, boolean isRepeated, boolean isNear, Optional<Bid> bid) implements BatchStep {
@@ -41,7 +41,7 @@ public sealed interface BatchStep extends StoreStep {
 
   /**
    * Passes a {@link Piece} before its batch. The replica tests and locks its keys as for a vote, and stores it without
-   * a sync. The answer is {@link StoreAnswer.Confirmed}, and promises nothing. From format 4 on.
+   * a sync. The answer is {@link StoreAnswer.Confirmed}, and promises nothing.
    *
    * @param parts empty to show only that the executor is alive
    */
@@ -52,7 +52,7 @@ public sealed interface BatchStep extends StoreStep {
     }
   }
 
-  /** Asks for the vote on a batch with so many pieces for this replica. From format 4 on. */
+  /** Asks for the vote on a batch with so many pieces for this replica. */
   record PrepareStaged(Prepare prepare, int pieces) implements BatchStep {
     @Override
     public long valueBytes() {
@@ -61,7 +61,7 @@ public sealed interface BatchStep extends StoreStep {
   }
 
   /**
-   * The claim of a long request. It comes before the claims of short requests. From format 5 on, the answer is
+   * The claim of a long request. It comes before the claims of short requests. The answer is
    * {@link BatchAnswer.Conflicting} while an earlier claim or a write is in the way. The claim is kept all the same.
    */
   record LongClaim(Claim claim) implements BatchStep {}

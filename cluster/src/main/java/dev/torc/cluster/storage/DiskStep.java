@@ -5,7 +5,7 @@ import dev.torc.cluster.ring.SlotSet;
 
 /**
  * A step on what a node stores of the disks of all members. It is answered with {@link StoreAnswer.Witnessed} when that
- * is on disk. From format 5 on.
+ * is on disk.
  */
 public sealed interface DiskStep extends StoreStep {
   @Override

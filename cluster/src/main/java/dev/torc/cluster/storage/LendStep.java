@@ -8,7 +8,7 @@ import dev.torc.cluster.version.StoredRecord;
 
 /**
  * Creates a dot for an overwrite, and stores nothing of the write. So the coordinator can ask several replicas, use one
- * dot, and repeat each later step. Answered with {@link StoreAnswer.Lent}. From format 4 on.
+ * dot, and repeat each later step. Answered with {@link StoreAnswer.Lent}.
  *
  * <p>
  * A lent dot has an actor of its own, because the replica's next write has not seen it. It covers the earlier dots of

@@ -7,7 +7,7 @@ import dev.torc.protocol.Bytes;
 import java.util.List;
 
 /**
- * Steps on a store's {@link Loans}. They change no record. From format 4 on.
+ * Steps on a store's {@link Loans}. They change no record.
  */
 public sealed interface LoanStep extends StoreStep.OnKey {
 

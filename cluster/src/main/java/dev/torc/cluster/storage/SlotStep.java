@@ -90,13 +90,13 @@ public sealed interface SlotStep extends StoreStep {
 
   /**
    * Asks for the slots that {@linkplain dev.torc.cluster.storage.slot.SlotStates#needsProof need proof}. Answered with
-   * {@link SlotAnswer.Lost}. From format 5 on.
+   * {@link SlotAnswer.Lost}.
    */
   record ReportLoss() implements SlotStep {}
 
   /**
    * The operator accepts what these slots have lost so far. They then catch up without proof. The store holds this in
-   * memory, until a slot is whole or loses data again. Answered with {@link StoreAnswer.Confirmed}. From format 5 on.
+   * memory, until a slot is whole or loses data again. Answered with {@link StoreAnswer.Confirmed}.
    */
   record AcceptLoss(List<SlotRange> ranges) implements SlotStep {
     public IntStream slots() {

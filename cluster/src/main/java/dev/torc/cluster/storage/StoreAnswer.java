@@ -173,7 +173,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     return this;
   }
 
-  /** The same answer to a merge, from a replica that has lost synced writes of the slot. From format 5 on. */
+  /** The same answer to a merge, from a replica that has lost synced writes of the slot. */
   default StoreAnswer withLoss() {
     return switch (this) {
       case Merged merged -> new CatchingUp(merged, true);

@@ -258,7 +258,7 @@ public sealed interface StoreStep
 
   /**
    * Divides a range of places evenly, and sums up the live elements of each part as a {@link Summary} does. Answered
-   * with {@link StoreAnswer.ElementSums}. From format 4 on.
+   * with {@link StoreAnswer.ElementSums}.
    */
   record SumElements(Key key, ValueType type, PlaceRange range, int parts) implements StoreStep {
 
@@ -651,7 +651,7 @@ public sealed interface StoreStep
    * Keys with the same position are always on one page.
    *
    * @param database below {@link Key#LAST_DATABASE}, or {@link #EVERY_DATABASE}, {@link #ELEMENTS} or {@link #SIBLINGS}
-   * @param withHidden whether it also lists keys whose values lie behind a later deletion. From format 5 on
+   * @param withHidden whether it also lists keys whose values lie behind a later deletion
    * @param pattern keys that do not match it may be left out. From format 6 on
    */
   record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, boolean withHidden,

@@ -150,7 +150,7 @@ public sealed interface TreeStep extends StoreStep {
 
   /**
    * Compares the first page of a part of a leaf by its sum. The answer is {@link TreeAnswer.Divided}: one span if the
-   * sum is equal, and otherwise up to {@link TreeNodes#FAN_OUT} with about as many keys each. From format 3 on.
+   * sum is equal, and otherwise up to {@link TreeNodes#FAN_OUT} with about as many keys each.
    */
   record Divide(Digests part, long sum) implements TreeStep {
     @Override

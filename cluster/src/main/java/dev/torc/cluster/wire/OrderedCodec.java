@@ -17,7 +17,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import java.util.Optional;
 
-/** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
+/** The binary form of a request on its way to an executor, and of its outcome. */
 final class OrderedCodec {
   private static final int PROGRAM = 1;
   private static final int ON_RECORD = 2;
@@ -26,7 +26,6 @@ final class OrderedCodec {
   private static final int WHOLE = 1;
   private static final int TIMED = 2;
 
-  /** From format 5 on. */
   private static final int WITH_FINGERPRINTS = 4;
 
   /** With 1, a node of format 6 lets the receiver pass the request on. With 2 and 3 it has done that. */

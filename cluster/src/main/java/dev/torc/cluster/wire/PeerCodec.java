@@ -38,7 +38,6 @@ public final class PeerCodec {
   private static final int OF_TOPOLOGY = 6;
   private static final int SPREAD = 7;
   private static final int NOTICE = 8;
-  /** From format 5 on. */
   private static final int PERFORM_OF_TASK = 20;
   /** The size of a kind, an id and a clock. */
   private static final int HEAD_BYTES = 17;
@@ -57,7 +56,7 @@ public final class PeerCodec {
   private static final int WRITE_ELEMENTS = 5;
   private static final int PLAIN_WRITE = 7;
 
-  /** From format 3 on: a request, and three outcomes. */
+  /** A request, and three outcomes. */
   private static final int EXECUTE = 8;
   private static final int EXECUTED = 7;
   private static final int REDIRECTED = 8;

@@ -14,7 +14,6 @@ final class SlotCodec {
   private static final int IS_READY = 14;
   private static final int LOSS = 15;
   private static final int ACCEPT_LOSS = 16;
-  /** From format 5 on. */
   private static final int RECORDS_WITHIN = 17;
 
   private SlotCodec() {}

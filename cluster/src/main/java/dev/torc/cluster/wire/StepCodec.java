@@ -67,31 +67,27 @@ final class StepCodec {
   private static final int FETCH_ELEMENTS = 26;
   private static final int FETCH_PAGE = 27;
   private static final int FETCH_RANGE = 28;
-  /** From format 3 on. */
   private static final int MIGRATION = 50;
-  /** From format 3 on. */
   private static final int LOOK = 29;
 
-  /** From format 3 on, as a step and as an answer. */
+  /** As a step and as an answer. */
   private static final int OF_BATCH = 40;
   private static final int LOCKED = 41;
 
-  /** From format 4 on, as a step and as an answer. */
+  /** As a step and as an answer. */
   private static final int ELEMENT_SUMS = 60;
   private static final int LENT_DOT = 61;
   private static final int LENT_ACTOR = 62;
 
-  /** From format 4 on. */
   private static final int RETURNED_ACTOR = 63;
 
-  /** From format 5 on. The second is a step and an answer. */
+  /** The second is a step and an answer. */
   private static final int RAISE = 70;
   private static final int WITNESS = 71;
 
-  /** From format 5 on: the threshold of the {@link ReadStep} that follows. */
+  /** The threshold of the {@link ReadStep} that follows. */
   private static final int OUTLINING = 72;
 
-  /** From format 5 on. */
   private static final int SCAN_WITH_HIDDEN = 75;
   /** From format 6 on. */
   private static final int SCAN_MATCHING = 76;
@@ -114,9 +110,7 @@ final class StepCodec {
   private static final int HELD_PAGE = 25;
   private static final int HELD_RANGE = 26;
   private static final int HELD_PAGE_SUM = 27;
-  /** From format 3 on. */
   private static final int OF_MIGRATION = 50;
-  /** From format 3 on. */
   private static final int SEEN = 28;
 
   private static final int LIVE = 1;

@@ -23,7 +23,7 @@ final class SurveyCodec {
   private static final int HAS_PLACE = 2;
   private static final int HAS_SURVEY = 4;
 
-  /** From format 5 on: flags beside the type of a range. */
+  /** Flags beside the type of a range. */
   private static final int BY_PLACE = 64;
   private static final int HAS_VALUE_HASH = 128;
 

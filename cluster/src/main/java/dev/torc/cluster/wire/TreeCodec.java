@@ -19,13 +19,11 @@ import java.util.ArrayList;
 final class TreeCodec {
   private static final int COMPARE = 1;
   private static final int DIGESTS = 2;
-  /** From format 3 on. */
   private static final int DIGESTS_OF_PART = 3;
   private static final int DIVIDE = 4;
 
   private static final int COMPARED = 1;
   private static final int DIGESTED = 2;
-  /** From format 3 on. */
   private static final int DIVIDED = 3;
 
   private TreeCodec() {}

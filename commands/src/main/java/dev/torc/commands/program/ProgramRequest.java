@@ -14,8 +14,8 @@ import java.util.Map;
  * @param seed of all that is chosen at random
  * @param events the classes that the result reports
  * @param texts of scripts and libraries, by their SHA-1. Empty until an executor has lacked one
- * @param awaited keys for whose elements other clients wait. From format 4 on
- * @param followed streams whose new entries the results carry. From format 5 on
+ * @param awaited keys for whose elements other clients wait
+ * @param followed streams whose new entries the results carry
  * @param isMonitored whether the results carry the commands of scripts. From format 6 on
  */
 public record ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,

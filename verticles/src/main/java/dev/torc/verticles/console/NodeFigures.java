@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * @param hints records that the node holds for others
  * @param durations how many commands took up to each time in microseconds, and longer than the time before it
  * @param warnings the {@linkplain Warnings#local local} ones
- * @param syncMicros how long its recent syncs took; 0 if that is not known. From format 5 on
- * @param roundTripsMicros to its live peers, or to some of each zone. From format 5 on
+ * @param syncMicros how long its recent syncs took; 0 if that is not known
+ * @param roundTripsMicros to its live peers, or to some of each zone
  * @param details from format 7 on
  */
 public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, long requests, long errors,

@@ -22,7 +22,7 @@ import java.util.Set;
 /**
  * The clients that wait in XREAD: those of this node, and the streams that other nodes have named. A writer does not
  * wait for the readers of other nodes, and its next command may delete the stream. So its node sends the new entries to
- * them. From format 5 on.
+ * them.
  *
  * <p>
  * Such a notice may be late. A reader must not get an entry that was deleted before it began. So a node numbers its

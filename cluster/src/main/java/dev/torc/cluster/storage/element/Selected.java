@@ -73,10 +73,9 @@ public sealed interface Selected {
    * @param skipped how many elements are passed before the first one of the answer
    * @param limit the greatest number of elements; 0 to count them
    * @param apart ids, ascending, none twice
-   * @param isByPlace from format 5 on: whether it has the fields of a hash or the members of a set, in the order of
-   *   {@link #orderByPlace}
-   * @param valueHash from format 5 on: if present, only elements that {@linkplain #matches match} it are listed. The
-   *   others count as passed
+   * @param isByPlace whether it has the fields of a hash or the members of a set, in the order of {@link #orderByPlace}
+   * @param valueHash if present, only elements that {@linkplain #matches match} it are listed. The others count as
+   *   passed
    */
   record Range(ValueType type, Optional<Bytes> from, Optional<Bytes> to, boolean isReversed, long skipped, int limit,
       List<Bytes> apart, boolean isByPlace, OptionalLong valueHash) implements Selected {

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The first frame of a connection by which a new node asks a member to take it in. The answer is one frame
- * ({@link Answer}). From format 2 on.
+ * ({@link Answer}).
  *
  * @param cluster the cluster's name
  * @param newcomer its entry, without a position

@@ -8,7 +8,7 @@ import dev.torc.protocol.binary.MalformedException;
 
 /**
  * The first frame of a connection by which a member states that a name and an address belong to its cluster. It sends
- * this to a member that it does not hear. The answer is one empty frame. From format 5 on.
+ * this to a member that it does not hear. The answer is one empty frame.
  *
  * @param cluster the cluster's name
  * @param founders the cluster's id
