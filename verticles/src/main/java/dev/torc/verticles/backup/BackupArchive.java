@@ -151,6 +151,11 @@ public final class BackupArchive implements AutoCloseable {
     return found;
   }
 
+  /** Of the manifests, without reading them. */
+  List<String> names() {
+    return target.list(MANIFESTS).stream().map(BackupTarget.Listed::name).sorted().toList();
+  }
+
   static boolean isManifest(String name) {
     return MANIFEST.matcher(name).matches();
   }

@@ -25,7 +25,8 @@ final class GapWatch {
   }
 
   private final BackupHost host;
-  /** The streams and the number of members when the present was last reached. */
+  private final ChangeUpload changes;
+  /** The streams, the backups and the number of members when the present was last reached. */
   private List<Object> reachedWith = List.of();
   private final Backoff unknown = new Backoff(1_000, 6 * LIST_MILLIS);
   /** Repeated gaps or failures cause ever fewer backups. */
@@ -36,8 +37,9 @@ final class GapWatch {
   private long nextBackupMillis;
   private volatile boolean hasGap;
 
-  GapWatch(BackupHost host) {
+  GapWatch(BackupHost host, ChangeUpload changes) {
     this.host = host;
+    this.changes = changes;
     this.nextBackupMillis = host.time().get().steadyMillis();
   }
 
@@ -82,7 +84,7 @@ final class GapWatch {
 
   private Present read(Moment now) {
     try (var archive = new BackupArchive(host.settings().target(), host.settings())) {
-      var shape = List.<Object>of(new ChangeArchive(archive, host.cluster()).streams(),
+      var shape = List.<Object>of(new ChangeArchive(archive, host.cluster()).streams(), archive.names(),
           host.view().get().ringMembers().size());
       if (shape.equals(reachedWith) && now.steadyMillis() < nextReadMillis) {
         return Present.REACHED;
@@ -106,6 +108,10 @@ final class GapWatch {
     var misdated = archive.misdated(own, nowMillis);
     var history = new ChangeHistory(archive, host.cluster(), own.stream().filter(it -> !misdated.contains(it)).toList(),
         damage -> {});
+    if (history.archive().topologies().isEmpty()) {
+      // The target was emptied, or the last backup was deleted.
+      changes.repeatView();
+    }
     var gaps = history.coverage().gaps();
     long openMillis = gaps.getLast().fromMillis();
     long currentMillis = nowMillis - host.skewMillis() - CURRENT_MILLIS;

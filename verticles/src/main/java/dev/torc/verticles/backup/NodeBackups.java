@@ -66,7 +66,7 @@ public final class NodeBackups implements AutoCloseable {
   public NodeBackups(BackupHost host) {
     this.host = host;
     this.changes = new ChangeUpload(host);
-    this.gaps = new GapWatch(host);
+    this.gaps = new GapWatch(host, changes);
     this.startedMillis = host.time().get().steadyMillis();
   }
 

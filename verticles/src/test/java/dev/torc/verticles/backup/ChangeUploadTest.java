@@ -2,6 +2,8 @@ package dev.torc.verticles.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.time.Moment;
+import dev.torc.engine.files.DirectoryTree;
 import dev.torc.verticles.NodeLife;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.admission.Nodes;
@@ -11,9 +13,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -115,6 +119,54 @@ class ChangeUploadTest {
     assertThat(history().coverage().baseOf(lostMillis)).isEmpty();
     assertThat(history().heads()).map(StreamHead::reason).anyMatch(it -> it.contains("max-backlog")).hasSize(2);
     assertThat(rows()).contains("kept-value");
+  }
+
+  @Test
+  void anOlderCopyOfASingleNodeBeginsAStreamAndAnEmptiedTargetGetsABackup() throws IOException {
+    start("a");
+    set("first", "v");
+    awaitPresent(1);
+    nodes.stop("a");
+    var data = directory.resolve("a");
+    var copy = directory.resolve("copy");
+    try (var files = Files.walk(data)) {
+      for (var file : files.toList()) {
+        Files.copy(file, copy.resolve(data.relativize(file)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    start("a");
+    set("second", "only-at-the-target");
+    nodes.stop("a");
+    DirectoryTree.delete(data);
+    Files.move(copy, data);
+
+    start("a");
+
+    nodes.await("a stream begins", () -> history().heads().size() == 2);
+    assertThat(rows()).contains("only-at-the-target");
+    nodes.stop("a");
+    DirectoryTree.delete(target);
+    Files.createDirectory(target);
+    start("a");
+    awaitPresent(1);
+  }
+
+  @Test
+  void aNodeWarnsWhenItsChangesAreHalfAMinuteLate() {
+    start("a");
+    set("first", "v");
+    var state = nodes.node("a").state();
+    var steadyMillis = new AtomicLong();
+    var upload = new ChangeUpload(new BackupHost(state.config().backup(), 5_000, state::view, state.engine().backup(),
+        state.engine().changes(), () -> new Moment(steadyMillis.get(), 0), () -> 0, (peer, order) -> null));
+
+    steadyMillis.set(35_000);
+    assertThat(upload.warning()).isEmpty();
+    steadyMillis.set(36_000);
+
+    assertThat(upload.lagSeconds()).hasValue(36);
+    assertThat(upload.warning()).get().asString().startsWith("changes are not uploaded");
+    assertThat(nodes.http("a", "/metrics")).contains("torc_changes_late 0", "torc_changes_lag_seconds");
   }
 
   @Test
