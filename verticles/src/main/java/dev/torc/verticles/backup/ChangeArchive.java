@@ -294,12 +294,6 @@ public final class ChangeArchive {
     return version(policies, version, PolicyCodec::decode);
   }
 
-  /** The last table that was reported up to this time; empty if there is none. */
-  public Optional<PolicyTable> policiesAt(long millis) {
-    return versions(policies).reversed().stream().filter(it -> it.sinceMillis <= millis).findFirst()
-        .map(it -> version(policies, it, PolicyCodec::decode));
-  }
-
   public void write(long sinceMillis, PolicyTable table) {
     var packed = pack(new ByteWriter(PolicyCodec.encode(table)));
     target.write(policies + new Version(sinceMillis, Integer.toUnsignedLong(endOf(packed))).name(), packed);

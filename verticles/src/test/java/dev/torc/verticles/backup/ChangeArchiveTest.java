@@ -152,7 +152,7 @@ class ChangeArchiveTest {
     archive.write(100, PolicyTable.EMPTY);
     assertThat(archive.topologies()).containsExactly(new ChangeArchive.Version(100, 1));
     assertThat(archive.topology(archive.topologies().getFirst())).isEqualTo(topology);
-    assertThat(archive.policiesAt(99)).isEmpty();
-    assertThat(archive.policiesAt(100)).contains(PolicyTable.EMPTY);
+    assertThat(archive.policies()).map(ChangeArchive.Version::sinceMillis).containsExactly(100L);
+    assertThat(archive.policies(archive.policies().getFirst())).isEqualTo(PolicyTable.EMPTY);
   }
 }
