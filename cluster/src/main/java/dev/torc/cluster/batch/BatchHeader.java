@@ -30,6 +30,9 @@ public record BatchHeader(long id, long epoch, long stampMillis, long deadlineMi
   /** Of a small batch among quick replicas. */
   public static final long LEAST_PATIENCE_MILLIS = 150;
 
+  /** A lock for which clients have waited long gets this part of its patience. */
+  public static final int HASTENED_PARTS = 3;
+
   public BatchHeader(long id, long epoch, long stampMillis, long deadlineMillis, long keepMillis, long patienceMillis,
       List<Place> places, List<NodeId> voters) {
     this(id, epoch, stampMillis, deadlineMillis, keepMillis, patienceMillis, places, voters, NO_COMMIT_TIME);

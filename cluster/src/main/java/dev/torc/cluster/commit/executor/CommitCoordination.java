@@ -387,7 +387,7 @@ final class CommitCoordination extends Coordination {
     delivery.begin(verdict, context);
     if (verdict == Verdict.ABORTED) {
       context.announce(votes.cause());
-      votes.wereSlow = tookMillis(context) > header.patienceMillis() / 2;
+      votes.wereSlow = tookMillis(context) >= header.patienceMillis() / BatchHeader.HASTENED_PARTS;
       executor.batches.onAborted(draft, votes, context);
       return;
     }

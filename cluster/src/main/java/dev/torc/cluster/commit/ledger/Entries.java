@@ -203,7 +203,8 @@ final class Entries {
   /** A client has waited long for this batch. So its locks only get the time of one usual commit. */
   void hasten(long id) {
     locking.computeIfPresent(id,
-        (key, it) -> new Locking(it.header, it.sinceMillis, it.header.patienceMillis() / 3, it.turn));
+        (key, it) -> new Locking(it.header, it.sinceMillis, it.header.patienceMillis() / BatchHeader.HASTENED_PARTS,
+            it.turn));
   }
 
   /** The row of a batch; empty if it cannot be read. */
