@@ -41,6 +41,8 @@ import picocli.CommandLine.Parameters;
         "An import may be interrupted. The same command then continues it.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped or differ, and 1 after an error."})
 public final class ImportCommand extends Subcommand {
+  private static final String MOMENT = "moment";
+
   private final NodeStarter starter;
 
   @Parameters(paramLabel = "SOURCE", description = "One of: " + SourceFiles.FORMS + ". The password may also be"
@@ -150,11 +152,20 @@ public final class ImportCommand extends Subcommand {
         return;
       }
       try (var saved = ImportState.open(state, false)) {
+        keepMoment(name + " = ", saved, report);
         var unpacked = new UnpackedBackup(name, state.toAbsolutePath().resolve(ImportState.UNPACKED));
         new ImportRun(new ImportContext(cluster, saved, selection, report, replaces)).ofBackup(unpacked,
             () -> unpack(unpacked, selection, report));
       }
     }
+  }
+
+  private void keepMoment(String label, ImportState saved, TransferReport report) {
+    var earlier = Optional.of(saved.get(MOMENT)).filter(it -> it.startsWith(label))
+        .map(it -> it.substring(label.length()));
+    earlier.ifPresent(
+        it -> report.say("Continuing with the moment %s of an earlier run. Remove %s to choose anew.", it, state));
+    choice.continueAt(earlier, moment -> saved.put(MOMENT, label + moment));
   }
 
   private void checkBackup(UnpackedBackup unpacked, KeySelection selection, ClusterAccess cluster,

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
 /** Which state a command takes from a target: that of a backup, or that of a moment. */
@@ -23,12 +24,30 @@ public final class BackupChoice {
   /** A relative time counts from the beginning of the command. */
   private final long beganMillis = SystemClock.wallMillis();
 
+  /** The moment that an interrupted run has chosen. */
+  private Optional<String> earlier = Optional.empty();
+  private Consumer<String> onChosen = _ -> {};
+
+  /**
+   * A repeated command means the same moment, although its time is relative.
+   *
+   * @param chosen what an earlier run of the same command has passed to {@code keep}
+   */
+  public void continueAt(Optional<String> chosen, Consumer<String> keep) {
+    earlier = chosen;
+    onChosen = keep;
+  }
+
+  void onChosen(long atMillis) {
+    onChosen.accept(Instant.ofEpochMilli(atMillis).toString());
+  }
+
   String name() {
     return name;
   }
 
   Optional<RestoreTime> time() {
-    return Optional.ofNullable(at).map(text -> RestoreTime.parse("--at", text,
+    return earlier.or(() -> Optional.ofNullable(at)).map(text -> RestoreTime.parse("--at", text,
         Instant.ofEpochMilli(beganMillis).atZone(ZoneId.systemDefault()), RestoreTime.FORMS));
   }
 

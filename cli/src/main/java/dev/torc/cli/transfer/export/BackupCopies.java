@@ -48,6 +48,7 @@ public record BackupCopies(List<Path> directories, Optional<BackupDownload> down
     try (var archive = options.open(sources.getFirst()).retrying(warnings)) {
       var point = choice.time()
           .map(time -> RestorePoint.choose(archive, time, choice.name(), SystemClock::wallMillis, notes));
+      point.ifPresent(it -> choice.onChosen(it.atMillis()));
       point.ifPresent(it -> notes.accept("Restoring " + it + "."));
       var manifest = point.map(RestorePoint::backup).orElseGet(() -> archive.named(choice.name()));
       notes.accept("Downloading the backup " + manifest + ", " + manifest.bytes() + " bytes.");
