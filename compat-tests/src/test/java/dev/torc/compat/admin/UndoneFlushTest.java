@@ -6,6 +6,7 @@ import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.Torc;
+import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,19 @@ class UndoneFlushTest {
   private static final Pattern BLOCK = Pattern.compile("(?s)```bash\n(.*?)```");
   private static final int ACCOUNTS = 8;
   private static final long EXACT_MILLIS = 1_000;
+  /** Each type is in the backup, and changes after it. */
+  private static final List<String> BEFORE_BACKUP = List.of("HSET hash a 1 b 2", "SADD set a b", "ZADD sorted 1 a 2 b",
+      "XADD stream 1 f v", "XADD stream 2 f v", "XGROUP CREATE stream group 0", "JSON.SET document $ [1]",
+      "SETRANGE large 2000000 a", "RPUSH renewed a b", "SET lasting v EX 900");
+  private static final List<String> AFTER_BACKUP = List.of("PERSIST lasting", "HDEL hash a",
+      "HEXPIREAT hash 4000000000 FIELDS 1 b", "SMOVE set other-set a", "ZINCRBY sorted 5 a",
+      "XREADGROUP GROUP group reader STREAMS stream >", "XADD stream MAXLEN 2 3 f v", "XACK stream group 1",
+      "JSON.ARRAPPEND document $ 2", "SETRANGE large 1000000 b", "RENAME large renamed", "DEL renewed",
+      "RPUSH renewed c", "KV.SET plain v");
+  private static final List<String> READS = List.of("TTL lasting", "HGETALL hash", "HEXPIRETIME hash FIELDS 1 b",
+      "SMEMBERS set", "SMEMBERS other-set", "ZRANGE sorted 0 -1 WITHSCORES", "XRANGE stream - +",
+      "XPENDING stream group", "JSON.GET document", "EXISTS large", "BITCOUNT renamed", "LRANGE renewed 0 -1",
+      "GET plain");
 
   /** @param endedMillis {@link Long#MAX_VALUE} if it was not acknowledged */
   private record Transfer(String id, int from, int to, long beganMillis, long endedMillis) {}
@@ -39,6 +53,7 @@ class UndoneFlushTest {
   private final String target = directory.resolve("backups").toString();
   private final ConcurrentLinkedDeque<Transfer> transfers = new ConcurrentLinkedDeque<>();
   private volatile boolean isStopped;
+  private List<Object> ofEachType;
 
   @Test
   @Timeout(300)
@@ -59,6 +74,7 @@ class UndoneFlushTest {
       assertThat(run(blocks.getLast().replace(shown.toString(), moment.toString()), cluster))
           .contains("that --at can restore", "Restoring the moment " + moment, "Replayed ");
       assertThat(call(cluster, "MGET", "old", "new")).isEqualTo(List.of("in the backup", "after the flush"));
+      assertThat(callEach(cluster, READS)).isEqualTo(ofEachType);
       state = state(cluster);
       assertIsOf(moment.toEpochMilli(), state);
     }
@@ -68,6 +84,7 @@ class UndoneFlushTest {
         Map.of("TORC_BACKUP_TARGET", target, "TORC_BACKUP_EVERY", "0", "TORC_BACKUP_RESTORE", moment.toString()),
         Cluster.HASTE)) {
       assertThat(state(restored)).isEqualTo(state);
+      assertThat(callEach(restored, READS)).isEqualTo(ofEachType);
       assertThat(call(restored, "ACL", "USERS")).isEqualTo(List.of("default", "early"));
       assertThat(call(restored, "EXISTS", "new")).isEqualTo(0L);
       torc("import", file, "--verify", "--port", "" + restored.port(0));
@@ -76,6 +93,7 @@ class UndoneFlushTest {
 
   private void transferUntilTheFlush(Cluster cluster) {
     call(cluster, "SET", "old", "in the backup");
+    callEach(cluster, BEFORE_BACKUP);
     var clients = IntStream.range(0, 2)
         .mapToObj(node -> CompletableFuture.runAsync(() -> transfer(cluster, node), Thread::startVirtualThread))
         .toList();
@@ -83,6 +101,8 @@ class UndoneFlushTest {
       Eventually.that("a backup is complete", Duration.ofSeconds(60),
           () -> Torc.run("backup", "--port", "" + cluster.port(0)).exit() == 0);
       call(cluster, "ACL", "SETUSER", "early");
+      callEach(cluster, AFTER_BACKUP);
+      ofEachType = callEach(cluster, READS);
       cluster.kill(2);
       cluster.up();
       long untilMillis = System.currentTimeMillis() + 4 * EXACT_MILLIS;
@@ -155,6 +175,12 @@ class UndoneFlushTest {
   private static void torc(String... words) {
     var ended = Torc.run(words);
     assertThat(ended.exit()).as(ended.text()).isZero();
+  }
+
+  private static List<Object> callEach(Cluster cluster, List<String> lines) {
+    var replies = lines.stream().map(line -> call(cluster, line.split(" "))).toList();
+    assertThat(replies).doesNotContainNull().noneMatch(RespSocket.ErrorReply.class::isInstance);
+    return replies;
   }
 
   private static Object call(Cluster cluster, String... words) {
