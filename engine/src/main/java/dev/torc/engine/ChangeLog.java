@@ -34,6 +34,8 @@ public final class ChangeLog {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeLog.class);
   /** Dropping a smaller backlog would not help a disk that is nearly full. */
   private static final long MIN_DROPPED_BYTES = 16 << 20;
+  /** A request outlasts a refusal for this time. */
+  private static final long MAX_REFUSED_MILLIS = 1_000;
   private static final long NOT_BEGUN = -1;
 
   /**
@@ -242,10 +244,10 @@ public final class ChangeLog {
     }
   }
 
-  /** The clock of a single node may have been far ahead. The ledger would then refuse each batch until that time. */
+  /** The clock of a single node may have been ahead. The ledger would then refuse each batch until that time. */
   private void followClock() {
     var now = database.now();
-    if (now.isConfirmed() && ledger.refusedMillis() > now.wallMillis() + database.config().maxClockSkewMillis()) {
+    if (now.isConfirmed() && ledger.refusedMillis() > now.wallMillis() + MAX_REFUSED_MILLIS) {
       synchronized (this) {
         if (database.logsChanges()) {
           end("the clock was set back");

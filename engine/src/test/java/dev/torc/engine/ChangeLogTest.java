@@ -240,6 +240,16 @@ class ChangeLogTest {
   }
 
   @Test
+  void aClockThatIsSetBackByLessThanTwoSkewsRefusesNoBatch() {
+    start(TARGET);
+    now = Scratch.NOW.plus(9_000);
+    log.close(false);
+    now = Scratch.NOW;
+    Scratch.onSecond(engine);
+    assertThat(vote(1, "key-1")).isEqualTo(LedgerSteps.YES);
+  }
+
+  @Test
   void aCopyHasNoFileOfUploadedRows() throws IOException {
     start(TARGET);
     NodeIdentity.ofDirectory(directory, new SplittableRandom(1)).raise(directory);

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -71,12 +72,13 @@ public final class Coverage {
   public Coverage(List<Log> logs, List<Dated<Topology>> topologies, List<Dated<List<Integer>>> counts, long skewMillis,
       List<Base> bases) {
     this.skewMillis = skewMillis;
-    for (var log : logs) {
+    var believed = believed(logs);
+    for (var log : believed) {
       long last = log.hasLeft ? Times.ALL.toMillis : log.closedMillis;
       var outside = Times.outside(new Range(log.beginMillis + 1, last));
       holes.merge(log.node, outside, (earlier, added) -> Times.inAtLeast(2, List.of(earlier, added)));
     }
-    long lastClosed = logs.stream().mapToLong(Log::closedMillis).max().orElse(0);
+    long lastClosed = believed.stream().mapToLong(Log::closedMillis).max().orElse(0);
     var found = List.of(topologies.isEmpty() ? Times.ALL : new Range(lastClosed + 1, Times.ALL.toMillis));
     var inUse = inUse(counts);
     for (int i = 0; i < topologies.size(); i++) {
@@ -85,6 +87,15 @@ public final class Coverage {
     this.gaps = found;
     bases.stream().sorted(Comparator.comparingLong(Base::copiedMillis).thenComparing(Base::name))
         .forEach(base -> reachOf(base).ifPresent(times -> append(new Span(times, base))));
+  }
+
+  /** A clock that was far ahead has closed a future time. That stream has still ended before the node's next one. */
+  private static List<Log> believed(List<Log> logs) {
+    var beginnings = new TreeMap<NodeId, TreeSet<Long>>();
+    logs.forEach(log -> beginnings.computeIfAbsent(log.node, _ -> new TreeSet<>()).add(log.beginMillis));
+    return logs.stream().map(log -> beginnings.get(log.node).higher(log.beginMillis) instanceof Long next
+        ? new Log(log.node, log.beginMillis, Math.min(log.closedMillis, next), log.hasLeft)
+        : log).toList();
   }
 
   /**

@@ -56,6 +56,13 @@ class CoverageTest {
   }
 
   @Test
+  void aStreamThatAWrongClockHasClosedHidesNoLaterGap() {
+    var coverage = of(List.of(Dated.of(1, topology(1))), log(1, 0, 100_000), log(1, 300, 400), log(1, 500, 900));
+    assertThat(coverage.baseOf(450)).isEmpty();
+    assertThat(coverage.latest()).contains(900L);
+  }
+
+  @Test
   void aBackupThatBeganInAGapReachesNothing() {
     assertThat(of(THREE, log(1, 100, 500), log(2, 100, 500)).spans()).isEmpty();
     assertThat(of(THREE, log(1, 99, 500), log(2, 99, 500)).spans()).containsExactly(span(115, 500, FIRST));

@@ -361,13 +361,19 @@ public final class BackupArchive implements AutoCloseable {
 
   /**
    * Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. A backup that is
-   * {@link #misdated} stays too, and displaces no other.
+   * {@link #misdated} stays too, and displaces no other. Nor does an extra one, because gaps may repeat.
    */
   void retain(String cluster, int count, long nowMillis) {
     var own = list().stream().filter(it -> it.cluster().equals(cluster)).toList();
     var misdated = misdated(own, nowMillis);
-    own.stream().filter(it -> !it.isNamed() && !misdated.contains(it)).skip(count)
-        .forEach(it -> target.delete(manifestOf(it.name())));
+    int counted = 0;
+    for (var backup : own.stream().filter(it -> !it.isNamed() && !misdated.contains(it)).toList()) {
+      if (counted == count) {
+        target.delete(manifestOf(backup.name()));
+      } else if (!backup.name().endsWith(BackupManifest.EXTRA)) {
+        counted++;
+      }
+    }
   }
 
   /**

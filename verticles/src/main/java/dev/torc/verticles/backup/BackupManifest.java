@@ -21,6 +21,9 @@ import java.util.Optional;
  */
 public record BackupManifest(String name, String id, String cluster, long takenMillis, long copiedMillis,
     long skewMillis, boolean isNamed, List<Copy> copies) {
+  /** Ends the name of a backup that the cluster has made because none reached the present. */
+  static final String EXTRA = "-extra";
+
   private static final String FORMAT = "torc-manifest-1";
   private static final long CLOCK_TOLERANCE_MILLIS = 60_000;
 

@@ -73,10 +73,15 @@ public final class ChangeArchive {
    *
    * @param sinceMillis when a node first followed it
    * @param number the epoch of a topology
+   * @param copyMillis names the object that is read
    */
-  public record Version(long sinceMillis, long number) {
+  public record Version(long sinceMillis, long number, long copyMillis) {
+    private Version(long sinceMillis, long number) {
+      this(sinceMillis, number, sinceMillis);
+    }
+
     private String name() {
-      return sinceMillis + "-" + number;
+      return copyMillis + "-" + number;
     }
   }
 
@@ -269,10 +274,14 @@ public final class ChangeArchive {
 
   // ---- the history of the cluster
 
-  /** By epoch, each once, with the earliest time that a node has reported. An epoch may be missing. */
+  /**
+   * By epoch, each once, with the earliest time that a node has reported. An epoch may be missing. Its newest copy is
+   * read, because a bucket may have archived the first one.
+   */
   public List<Version> topologies() {
     var byEpoch = new TreeMap<Long, Version>();
-    versions(topologies).forEach(it -> byEpoch.putIfAbsent(it.number, it));
+    versions(topologies).forEach(it -> byEpoch.merge(it.number, it,
+        (first, later) -> new Version(first.sinceMillis, first.number, later.copyMillis)));
     return List.copyOf(byEpoch.values());
   }
 
@@ -360,7 +369,7 @@ public final class ChangeArchive {
     target.deleteIfEmpty(segments + stream);
   }
 
-  /** For a cluster without backups. If it still runs, its nodes write their heads again. */
+  /** For a cluster without backups. If it still runs, its nodes begin new streams. */
   void deleteAll(Runnable onDeleted) {
     var own = Pattern.compile(root + "(" + KEPT + "|heads/" + HEAD + "|segments/" + HEAD + "/\\d+/" + SEGMENT
         + "|(topologies|policies)/" + VERSION + ")").asMatchPredicate();

@@ -34,8 +34,8 @@ public final class ChangeHistory {
     backups = manifests.stream().filter(it -> it.cluster().equals(cluster) && it.base().isPresent()).toList();
     // A node uploads a topology before the head that names it.
     var found = archive.heads(onDamage);
-    topologies = archive.topologies();
-    policies = archive.policies();
+    topologies = needed(archive.topologies());
+    policies = needed(archive.policies());
     for (var head : found) {
       if (!topologies.isEmpty() && head.epoch() <= topologies.getLast().number()) {
         heads.add(head);
@@ -45,6 +45,16 @@ public final class ChangeHistory {
       }
     }
     coverage = coverageOf(heads.stream().map(ChangeHistory::log).toList());
+  }
+
+  /** Leaves out the versions that were replaced before the backups. So their damage stops no restore. */
+  private List<Version> needed(List<Version> all) {
+    long fromMillis = backups.stream().mapToLong(BackupManifest::takenMillis).min().orElse(0) - 3 * skewMillis();
+    int first = 0;
+    while (first + 1 < all.size() && all.get(first + 1).sinceMillis() < fromMillis) {
+      first++;
+    }
+    return all.subList(first, all.size());
   }
 
   /** @param manifests the newest first, as are the results */

@@ -172,7 +172,7 @@ public final class ChangeUpload {
     }
     var changes = new ChangeArchive(archive, host.cluster());
     try {
-      upload(changes, log.close(isLast));
+      upload(changes, log.close(isLast), isLast);
       trouble = "";
     } catch (RuntimeException failed) {
       var why = String.valueOf(failed.getMessage()).replaceAll("\\s+", " ");
@@ -185,7 +185,7 @@ public final class ChangeUpload {
   }
 
   /** The head names a segment only when the database has synced that it is uploaded. */
-  private void upload(ChangeArchive archive, ChangeLog.Cut cut) {
+  private void upload(ChangeArchive archive, ChangeLog.Cut cut, boolean isLast) {
     var view = host.view().get();
     onView(view);
     uploadVersions(archive);
@@ -194,11 +194,16 @@ public final class ChangeUpload {
         ? SegmentId.NONE
         : SegmentId.read(new ByteReader(stream.position().array()));
     var head = new StreamHead(view.self().id(), stream.id(), stream.beginMillis(), stream.reason(), cut.closedMillis(),
-        last, epochAt(cut, view), hasLeft && cut.isWhole());
-    var before = uploaded != null && uploaded.id() == head.id() ? Optional.of(uploaded) : archive.find(head);
+        last, epochAt(cut, view), hasLeft && isLast && cut.isWhole());
+    var before = archive.find(head);
     if (before.filter(it -> it.last().number() > last.number()).isPresent()) {
       log.end("the data directory was an older copy");
       return;
+    } else if (hasLost(before, head)) {
+      log.end("the target has lost segments, or was not mounted");
+      return;
+    } else if (before.isEmpty()) {
+      archive.write(head.closedAt(0));
     }
     long closedBefore = before.map(StreamHead::closedMillis).orElse(0L);
     uploadRows(archive, cut, head.closedAt(Math.max(closedBefore, cut.closedMillis())), closedBefore)
@@ -208,6 +213,13 @@ public final class ChangeUpload {
           var now = host.time().get();
           coveredSteadyMillis = now.steadyMillis() - (now.wallMillis() - complete.closedMillis());
         });
+  }
+
+  /** A stream's first head precedes its segments, and its head never goes back. */
+  private boolean hasLost(Optional<StreamHead> found, StreamHead next) {
+    return found
+        .map(it -> uploaded != null && uploaded.id() == it.id() && it.last().number() < uploaded.last().number())
+        .orElse(next.last().number() > 0);
   }
 
   /** A head counts only if the target has its epoch. So it names none that is newer than it needs. */

@@ -1,8 +1,11 @@
 package dev.torc.verticles.backup;
 
+import dev.torc.cluster.message.Member;
 import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +20,7 @@ final class GapWatch {
   /** Streams that are further behind, beyond {@code clock.max-skew}, do not show yet whether a gap has ended. */
   private static final long CURRENT_MILLIS = 30_000;
   private static final long MAX_PAUSE_MILLIS = 3_600_000;
+  private static final int MAX_NAMES = 10;
 
   private enum Present {
     REACHED,
@@ -35,7 +39,11 @@ final class GapWatch {
   private long nextListMillis = Long.MIN_VALUE;
   private long nextReadMillis = Long.MIN_VALUE;
   private long nextBackupMillis;
+  private long stalledSinceMillis = Long.MAX_VALUE;
+  /** Whether a gap in the changes follows the last backup. */
   private volatile boolean hasGap;
+  /** The members that upload nothing, if that leaves no recent time to restore. */
+  private volatile String silent = "";
 
   GapWatch(BackupHost host, ChangeUpload changes) {
     this.host = host;
@@ -43,9 +51,13 @@ final class GapWatch {
     this.nextBackupMillis = host.time().get().steadyMillis();
   }
 
-  /** Whether a gap in the changes follows the last backup. Only the node that watches knows it. */
-  boolean hasGap() {
-    return hasGap;
+  /** Only the node that watches has one. */
+  Optional<String> warning() {
+    if (!silent.isEmpty()) {
+      return Optional.of("changes are missing at the target, so no recent time can be restored; see " + silent);
+    }
+    return Optional.of("the changes have a gap, so later times can be restored only after the next backup; see torc"
+        + " backups").filter(_ -> hasGap);
   }
 
   /** A backup is complete. */
@@ -58,6 +70,7 @@ final class GapWatch {
     var view = host.view().get();
     if (!host.changes().isOn() || view.serving().indexOf(view.self().id()) != 0) {
       hasGap = false;
+      silent = "";
       return false;
     } else if (!now.isConfirmed() || now.steadyMillis() < nextListMillis) {
       return false;
@@ -89,7 +102,7 @@ final class GapWatch {
       if (shape.equals(reachedWith) && now.steadyMillis() < nextReadMillis) {
         return Present.REACHED;
       }
-      var present = judge(archive, now.wallMillis());
+      var present = judge(archive, now);
       reachedWith = present == Present.REACHED ? shape : List.of();
       nextReadMillis = now.steadyMillis() + READ_MILLIS;
       return present;
@@ -99,7 +112,8 @@ final class GapWatch {
     }
   }
 
-  private Present judge(BackupArchive archive, long nowMillis) {
+  private Present judge(BackupArchive archive, Moment now) {
+    long nowMillis = now.wallMillis();
     var all = archive.list(unreadable -> {});
     var own = all.stream().filter(it -> it.cluster().equals(host.cluster())).toList();
     if (own.isEmpty() && !all.isEmpty() && !isMeant()) {
@@ -115,6 +129,9 @@ final class GapWatch {
     var gaps = history.coverage().gaps();
     long openMillis = gaps.getLast().fromMillis();
     long currentMillis = nowMillis - host.skewMillis() - CURRENT_MILLIS;
+    // After a stop of the cluster, the heads are old until the first uploads.
+    stalledSinceMillis = openMillis < currentMillis ? Math.min(stalledSinceMillis, now.steadyMillis()) : Long.MAX_VALUE;
+    silent = now.steadyMillis() - CURRENT_MILLIS > stalledSinceMillis ? silent(history, currentMillis) : "";
     if (openMillis < currentMillis || history.heads().stream()
         .anyMatch(it -> it.beginMillis() > Math.max(currentMillis, it.closedMillis()))) {
       return Present.UNKNOWN;
@@ -123,6 +140,13 @@ final class GapWatch {
     boolean isReached = history.backups().stream().anyMatch(it -> it.takenMillis() > endedMillis);
     hasGap = !isReached && !history.backups().isEmpty();
     return isReached ? Present.REACHED : Present.UNREACHED;
+  }
+
+  private String silent(ChangeHistory history, long currentMillis) {
+    var current = history.heads().stream().filter(it -> it.closedMillis() >= currentMillis).map(StreamHead::node)
+        .collect(Collectors.toSet());
+    return host.view().get().ringMembers().stream().filter(it -> !current.contains(it.id())).map(Member::name).sorted()
+        .limit(MAX_NAMES).collect(Collectors.joining(", "));
   }
 
   /**

@@ -86,11 +86,6 @@ public final class NodeBackups implements AutoCloseable {
     return changes;
   }
 
-  /** As {@link GapWatch#hasGap}. */
-  public boolean hasGap() {
-    return gaps.hasGap();
-  }
-
   /** @param target as a client has named it */
   public boolean isConfigured(String target) {
     return List.of("", host.settings().target(), host.settings().target() + "/").contains(target);
@@ -125,9 +120,7 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   public Optional<String> changesWarning() {
-    return changes.warning().or(() -> Optional
-        .of("the changes have a gap, so later times can be restored only after the next backup; see torc backups")
-        .filter(it -> hasGap()));
+    return changes.warning().or(gaps::warning);
   }
 
   /** The schedule of a new cluster waits for its first time. {@link GapWatch} asks for the first backup. */
@@ -300,7 +293,7 @@ public final class NodeBackups implements AutoCloseable {
           }
         } else if (host.view().get().isFormed() && !isBusy() && gaps.isDue(now)) {
           LOG.info("a backup begins, because none reaches the present");
-          lead(host.settings().target(), nameOf(host.wallMillis()), false);
+          lead(host.settings().target(), nameOf(host.wallMillis()) + BackupManifest.EXTRA, false);
         }
       } catch (InterruptedException stopped) {
         return;

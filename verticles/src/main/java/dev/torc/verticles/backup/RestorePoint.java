@@ -51,7 +51,23 @@ public record RestorePoint(BackupManifest backup, long atMillis) {
     } else if (points.isEmpty()) {
       throw refusal(name.equals(BackupArchive.LATEST) ? archive.toString() : "the backup " + name, time, histories);
     }
+    if (time.millis().isEmpty()) {
+      points.getFirst().checkLatest(histories.getFirst(),
+          name.equals(BackupArchive.LATEST) ? archive.list(_ -> {}) : List.of(), notes);
+    }
     return points.getFirst();
+  }
+
+  /** The latest moment may be much older than what the target has. */
+  private void checkLatest(ChangeHistory history, List<BackupManifest> backups, Consumer<String> notes) {
+    var newer = backups.stream().filter(it -> it.takenMillis() > atMillis + MAX_WAIT_MILLIS).findFirst();
+    if (newer.isPresent()) {
+      throw new BackupException("the latest moment that can be restored is " + Instant.ofEpochMilli(atMillis)
+          + ", but the backup " + newer.get() + " is newer. Restore that backup, or write the time");
+    } else if (history.coverage().gaps().getLast().fromMillis() > atMillis + 1) {
+      notes.accept("Warning: the changes have a gap after " + Instant.ofEpochMilli(atMillis)
+          + ", so later ones are not restored");
+    }
   }
 
   /** Each way to restore the time, from any backup of any cluster. */

@@ -145,12 +145,22 @@ class ChangeArchiveTest {
   }
 
   @Test
+  void backupsAfterGapsDisplaceNoScheduledOne() {
+    var names = List.of("0-extra", "1", "2-extra", "3", "4-extra", "5-extra", "6-extra");
+    names.forEach(name -> backUp(name, "c1", (1 + names.indexOf(name)) * HOUR, false));
+
+    backups.retain("c1", 2, 8 * HOUR);
+
+    assertThat(backups.list().reversed()).map(BackupManifest::name).isEqualTo(names.subList(1, names.size()));
+  }
+
+  @Test
   void anEpochCountsFromItsEarliestReport() {
     var topology = Topology.first(Ring.of(List.of(new RingMember(NODE, 0, 1, "", "")), 1));
     archive.write(200, topology);
     archive.write(100, topology);
     archive.write(100, PolicyTable.EMPTY);
-    assertThat(archive.topologies()).containsExactly(new ChangeArchive.Version(100, 1));
+    assertThat(archive.topologies()).singleElement().matches(it -> it.sinceMillis() == 100 && it.number() == 1);
     assertThat(archive.topology(archive.topologies().getFirst())).isEqualTo(topology);
     assertThat(archive.policies()).map(ChangeArchive.Version::sinceMillis).containsExactly(100L);
     assertThat(archive.policies(archive.policies().getFirst())).isEqualTo(PolicyTable.EMPTY);

@@ -122,6 +122,41 @@ class ChangeUploadTest {
   }
 
   @Test
+  void aTargetThatWasNotMountedMakesAGapAndABackup() throws IOException {
+    start("a");
+    set("first", "v");
+    awaitPresent(1);
+    var mounted = Files.move(target, directory.resolve("mounted"));
+    Files.createDirectory(target);
+    set("lost", "v");
+    long lostMillis = SystemClock.wallMillis();
+    nodes.await("the node uploads to the mount point", () -> Files.exists(target.resolve("changes")));
+    nodes.stop("a");
+    DirectoryTree.delete(target);
+    Files.move(mounted, target);
+    start("a");
+
+    awaitPresent(2);
+    assertThat(history().coverage().baseOf(lostMillis)).isEmpty();
+  }
+
+  @Test
+  void aNodeNamesTheMembersWhoseChangesAreMissing() {
+    start("a");
+    set("first", "v");
+    long millis = awaitPresent(1);
+    var state = nodes.node("a").state();
+    var host = new BackupHost(state.config().backup(), 200, state::view, state.engine().backup(),
+        state.engine().changes(), () -> new Moment(0, millis), () -> 0, (peer, order) -> null);
+    var gaps = new GapWatch(host, new ChangeUpload(host));
+
+    gaps.isDue(new Moment(0, millis + 3_600_000));
+    assertThat(gaps.warning()).isEmpty();
+    gaps.isDue(new Moment(31_000, millis + 3_631_000));
+    assertThat(gaps.warning()).get().asString().endsWith("no recent time can be restored; see a");
+  }
+
+  @Test
   void anOlderCopyOfASingleNodeBeginsAStreamAndAnEmptiedTargetGetsABackup() throws IOException {
     start("a");
     set("first", "v");

@@ -154,6 +154,28 @@ class RestorePointTest {
     download("00:25").close();
   }
 
+  /** An object that a bucket has archived is as unreadable as these. */
+  @Test
+  void aMomentNeedsNoObjectFromLongBeforeItsBackup() throws IOException {
+    var changes = new ChangeArchive(archive, "c1");
+    changes.write(5 * MINUTE, PolicyTable.EMPTY);
+    try (var files = Files.list(root.resolve("changes/c1/policies"))) {
+      Files.write(files.findFirst().orElseThrow(), new byte[] {1, 2, 3});
+    }
+    Files.write(root.resolve("changes/c1/topologies/1-" + THREE.epoch()), new byte[] {1, 2, 3});
+    changes.write(19 * MINUTE, PolicyTable.EMPTY);
+    changes.write(20 * MINUTE, THREE);
+
+    assertThat(choose("00:25", "late").backup().name()).isEqualTo("late");
+  }
+
+  @Test
+  void theLatestMomentIsNotSilentlyOlderThanTheLatestBackup() {
+    backUp("next-day", "c1", 24 * 60);
+
+    assertThatThrownBy(() -> choose("latest", "latest")).hasMessageContaining("the backup next-day");
+  }
+
   @Test
   void streamsThatNeedAMissingTopologyCoverNothing() {
     var changes = new ChangeArchive(archive, "c1");
