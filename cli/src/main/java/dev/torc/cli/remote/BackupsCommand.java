@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = "Lists, verifies or deletes the backups at a target, and lists the times that can be restored.",
     footer = {"", "The exit code is 1 if something is damaged."})
 public final class BackupsCommand extends Subcommand {
-  private static final String ROW = "%-24s  %-20s  %-16s  %15s  %s%n";
+  private static final String ROW = "%-29s  %-20s  %-16s  %15s  %s%n";
   private static final String SPAN = "%-24s  %-24s  %s%n";
 
   @Parameters(arity = "0..1", paramLabel = "TARGET",
