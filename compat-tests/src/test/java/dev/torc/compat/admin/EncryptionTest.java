@@ -99,7 +99,7 @@ class EncryptionTest {
     var nodes = IntStream.range(0, 3).mapToObj(node -> "127.0.0.1:" + tlsPort(node)).toList();
     var found = client.runWithTls(authority(), "", nodes, "tls:" + client, 20);
     assertThat(found.failed()).isEmpty();
-    assertThat(found.scanned()).isEqualTo(20);
+    assertThat(found.different()).isEqualTo(20);
   }
 
   @Test
