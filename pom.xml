@@ -17,16 +17,16 @@
 
   <modules>
     <module>protocol</module>
-    <module>script</module>
-    <module>commands</module>
+    <module>protocol/script</module>
+    <module>protocol/commands</module>
     <module>cluster</module>
     <module>engine</module>
     <module>client</module>
     <module>verticles</module>
-    <module>cli</module>
-    <module>junit</module>
-    <module>client-shaded</module>
-    <module>junit-shaded</module>
+    <module>verticles/cli</module>
+    <module>client/junit</module>
+    <module>client/shaded</module>
+    <module>client/junit-shaded</module>
     <module>compat-tests</module>
     <module>.ci/beside</module>
   </modules>

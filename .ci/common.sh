@@ -66,7 +66,9 @@ install_for_system_tests() {
 
 # A test that CI skips proves nothing.
 check_none_skipped() {
-  if grep -r -B 1 -h --include='TEST-*.xml' '<skipped' ./*/target/surefire-reports .ci/beside >&2; then
+  local reports
+  mapfile -t reports < <(compgen -G './*/target/surefire-reports'; compgen -G './*/*/target/surefire-reports')
+  if grep -r -B 1 -h --include='TEST-*.xml' '<skipped' "${reports[@]}" .ci/beside >&2; then
     echo "$0: the tests above were skipped, which is not allowed in CI" >&2
     return 1
   fi
@@ -79,7 +81,7 @@ require_maven() {
 
 # The checks and the table at the end read the reports of this run only.
 remove_reports() {
-  rm -rf {.,.ci/beside}/*/target/{surefire-reports,test-times.txt}
+  rm -rf {.,./*,.ci/beside}/*/target/{surefire-reports,test-times.txt}
 }
 
 fuzz_targets() {

@@ -5,7 +5,7 @@ readonly mark='// .ci/long also runs: '
 
 # The test sources that match a regular expression. In this order, the longest classes start first.
 sources_with() {
-  grep -rlE --include='*.java' "$1" -- */src/test/java | LC_ALL=C sort -r
+  grep -rlE --include='*.java' "$1" -- */src/test/java */*/src/test/java/dev | LC_ALL=C sort -r
 }
 
 # Prints the line for the class in a file. The other arguments are further words of the step. The tags allow as many
@@ -16,10 +16,10 @@ step_of() {
     share=0
   elif grep -qE '@Tag\("(alone|last)"\)' "$1"; then
     share=6
-  elif [[ $1 == engine/* || $1 == junit* ]] || grep -qE '@Tag\("quiet"\)|@OnSharedCluster' "$1"; then
+  elif [[ $1 == engine/* || $1 == client/junit* ]] || grep -qE '@Tag\("quiet"\)|@OnSharedCluster' "$1"; then
     share=3
   fi
-  echo "$share" "${1%%/*}/$(basename "$1" .java)" "${@:2}"
+  echo "$share" "${1%%/src/*}/$(basename "$1" .java)" "${@:2}"
 }
 
 required_tests() {

@@ -13,7 +13,7 @@ const KILLS = 6;
 
 /** The client of this checkout, and the other clients. */
 const classPath = () => compile('ClientLoad.java', { lettuce: 'io.lettuce:lettuce-core', vertx: 'io.vertx:vertx-redis-client' },
-  path.join(CHECKOUT, 'verticles/target/lib/*'));
+  path.join(CHECKOUT, 'verticles/cli/target/lib/*'));
 
 /** A process with one client. `run` returns the figures of a run, and calls `onProgress` meanwhile if it is given. */
 async function startClient(name, port, classes, { keys, bytes, connections }) {

@@ -61,15 +61,15 @@
                 </delete>
                 <!-- Jib requires the classes of this module, which has none. -->
                 <mkdir dir="${project.build.outputDirectory}"/>
-                <copy todir="${home}" file="../../verticles/target/torc.jar"/>
+                <copy todir="${home}" file="../../verticles/cli/target/torc.jar"/>
                 <copy todir="${home}/lib">
-                  <fileset dir="../../verticles/target/lib" excludes="rocksdbjni-*.jar,*-linux-aarch_64.jar,profiler/macos/**,profiler/linux-arm64/**"/>
+                  <fileset dir="../../verticles/cli/target/lib" excludes="rocksdbjni-*.jar,*-linux-aarch_64.jar,profiler/macos/**,profiler/linux-arm64/**"/>
                   <fileset dir=".." includes="launch.sh"/>
                 </copy>
                 <!-- RocksDB's jar has native code for 15 systems. -->
                 <zip destfile="${home}/lib/rocksdbjni-${rocksdb.version}.jar">
-                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
-                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux64.so"/>
+                  <zipfileset src="../../verticles/cli/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
+                  <zipfileset src="../../verticles/cli/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux64.so"/>
                 </zip>
                 <copy todir="${home}/conf">
                   <fileset dir=".." includes="torc.conf,jvm.options"/>
@@ -80,7 +80,7 @@
                 <copy todir="${home}/completion" file="src/_torc"/>
                 <copy todir="${home}" file="../../LICENSE"/>
                 <concat destfile="${home}/THIRD-PARTY.txt" encoding="UTF-8">
-                  <fileset dir="../../cli/target/licences" includes="THIRD-PARTY.txt"/>
+                  <fileset dir="../../verticles/cli/target/licences" includes="THIRD-PARTY.txt"/>
                   <fileset dir="src" includes="other-parts.txt"/>
                 </concat>
                 <replace file="${home}/THIRD-PARTY.txt" encoding="UTF-8" token="{profiler}" value="${async-profiler.version}"/>
@@ -90,7 +90,7 @@
                 </copy>
                 <!-- A package lacks the other files of the checkout, so links to them become text. -->
                 <replaceregexp flags="g" encoding="UTF-8" replace="\1 (\2 in the source)"
-                    match="\[([^]]*)]\((?:\.\./\.\./)?((?:ARCHITECTURE|CONTRIBUTING|cli/|client/|cluster/|commands/|compat-tests/|engine/|verticles/|deploy/(?!alerts|grafana|kubernetes))[^)#]*)[^)]*\)">
+                    match="\[([^]]*)]\((?:\.\./\.\./)?((?:ARCHITECTURE|CONTRIBUTING|client/|cluster/|compat-tests/|engine/|protocol/|verticles/|deploy/(?!alerts|grafana|kubernetes))[^)#]*)[^)]*\)">
                   <fileset dir="${home}" includes="README.md,CHANGELOG.md,docs/**/*.md"/>
                 </replaceregexp>
                 <!-- The service has a directory of its own. -->
@@ -129,11 +129,11 @@
                   <fileset dir="${home}" excludes="runtime/**,torc.aot,torc.jsa,lib/*-linux-x86_64.jar,lib/rocksdbjni-*.jar,lib/profiler/**"/>
                 </copy>
                 <copy todir="${home.arm64}/lib">
-                  <fileset dir="../../verticles/target/lib" includes="*-linux-aarch_64.jar,profiler/linux-arm64/**"/>
+                  <fileset dir="../../verticles/cli/target/lib" includes="*-linux-aarch_64.jar,profiler/linux-arm64/**"/>
                 </copy>
                 <zip destfile="${home.arm64}/lib/rocksdbjni-${rocksdb.version}.jar">
-                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
-                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux-aarch64.so"/>
+                  <zipfileset src="../../verticles/cli/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
+                  <zipfileset src="../../verticles/cli/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux-aarch64.so"/>
                 </zip>
                 <chmod file="${home.arm64}/bin/torc" perm="755"/>
                 <echo level="info" message="Writing the packages into ${project.build.directory}"/>

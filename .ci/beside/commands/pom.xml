@@ -40,9 +40,9 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <workingDirectory>${checkout}/script</workingDirectory>
-              <classesDirectory>${checkout}/script/target/classes</classesDirectory>
-              <testClassesDirectory>${checkout}/script/target/test-classes</testClassesDirectory>
+              <workingDirectory>${checkout}/protocol/script</workingDirectory>
+              <classesDirectory>${checkout}/protocol/script/target/classes</classesDirectory>
+              <testClassesDirectory>${checkout}/protocol/script/target/test-classes</testClassesDirectory>
             </configuration>
           </execution>
           <execution>
@@ -51,9 +51,9 @@
               <goal>test</goal>
             </goals>
             <configuration>
-              <workingDirectory>${checkout}/commands</workingDirectory>
-              <classesDirectory>${checkout}/commands/target/classes</classesDirectory>
-              <testClassesDirectory>${checkout}/commands/target/test-classes</testClassesDirectory>
+              <workingDirectory>${checkout}/protocol/commands</workingDirectory>
+              <classesDirectory>${checkout}/protocol/commands/target/classes</classesDirectory>
+              <testClassesDirectory>${checkout}/protocol/commands/target/test-classes</testClassesDirectory>
             </configuration>
           </execution>
         </executions>

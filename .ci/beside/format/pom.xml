@@ -22,6 +22,7 @@
           </directories>
           <includes>
             <include>*/src/*/java/**/*.java</include>
+            <include>*/*/src/*/java/dev/**/*.java</include>
           </includes>
         </configuration>
       </plugin>

@@ -35,7 +35,7 @@ class ReplayTest {
   void theScriptHasEachLibraryOfTheSimulatedModules() throws IOException {
     var dependency = Pattern.compile("(?s)<dependency>.*?<artifactId>(.*?)<.*?</dependency>");
     var libraries = new ArrayList<String>();
-    for (var module : List.of("protocol", "script", "commands", "cluster")) {
+    for (var module : List.of("protocol", "protocol/script", "protocol/commands", "cluster")) {
       dependency.matcher(Files.readString(Path.of("..", module, "pom.xml"))).results()
           .filter(it -> !it.group(1).startsWith("torc-") && !it.group().contains("<scope>test"))
           .forEach(it -> libraries.add(it.group(1)));

@@ -264,11 +264,11 @@ class CommandLineTest {
       Files.copy(from.resolve(file), target.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
     }
     if (isBuilt) {
-      var built = Files.createDirectories(target.resolve("verticles/target"));
-      Files.copy(from.resolve("verticles/target/torc.jar"), built.resolve("torc.jar"));
-      Files.createSymbolicLink(built.resolve("lib"), from.resolve("verticles/target/lib"));
+      var built = Files.createDirectories(target.resolve("verticles/cli/target"));
+      Files.copy(from.resolve("verticles/cli/target/torc.jar"), built.resolve("torc.jar"));
+      Files.createSymbolicLink(built.resolve("lib"), from.resolve("verticles/cli/target/lib"));
       // An empty archive of classes saves the time to make one.
-      try (var archives = Files.newDirectoryStream(from.resolve("verticles/target"), "torc-*.{aot,jsa}")) {
+      try (var archives = Files.newDirectoryStream(from.resolve("verticles/cli/target"), "torc-*.{aot,jsa}")) {
         for (var archive : archives) {
           Files.createFile(built.resolve(archive.getFileName()));
         }

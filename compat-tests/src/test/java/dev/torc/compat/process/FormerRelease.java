@@ -117,7 +117,7 @@ public final class FormerRelease {
   }
 
   private static List<Path> libraries() throws IOException {
-    try (var files = Files.walk(HOME.resolve("verticles/target/lib"))) {
+    try (var files = Files.walk(HOME.resolve("verticles/cli/target/lib"))) {
       return files.filter(file -> file.getFileName().toString().matches("(?!torc-(?!client-)).*\\.jar")).toList();
     }
   }
