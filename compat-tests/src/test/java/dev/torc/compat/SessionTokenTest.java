@@ -2,8 +2,8 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.session.Session;
-import dev.torc.cluster.session.SessionToken;
+import dev.torc.cluster.quorum.session.Session;
+import dev.torc.cluster.quorum.session.SessionToken;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.OnSharedCluster;

@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.SyncedFile;
 import java.io.ByteArrayInputStream;

@@ -1,11 +1,11 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.FormerState;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.wire.HintCodec;
+import dev.torc.cluster.network.wire.record.RecordCodec;
+import dev.torc.cluster.repair.migration.FormerState;
 import dev.torc.cluster.restore.KeyCopies;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.HintCodec;
-import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.NativeLibrary;

@@ -1,8 +1,8 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.restore.BackupHolds;
-import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.files.DirectoryTree;
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * How a running node is copied. Each step begins when all nodes have completed the one before:
  * <ol>
  * <li>{@link #prepare} writes what is in memory to files, and waits for the merges of large batches. This may take
- * long. From now on the node removes nothing ({@link dev.torc.cluster.storage.StepContext#keepsAll}).
+ * long. From now on the node removes nothing ({@link dev.torc.cluster.data.storage.StepContext#keepsAll}).
  * <li>{@link #hold(int, String)} stops the votes, waits until the locks of batches have ended, and fixes the content of
  * the copy. Its files are written in the background.
  * <li>{@link #take} ends the hold. If that has lasted until now, all copies were fixed within it. If the same is true

@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.engine.config.DiskState;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;

@@ -1,8 +1,8 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

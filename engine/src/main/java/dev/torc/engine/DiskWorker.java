@@ -1,11 +1,11 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.copies.DiskBook;
-import dev.torc.cluster.disk.KnownDisks;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.DiskStep;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.disk.KnownDisks;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.storage.DiskStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.membership.copies.DiskBook;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.files.DisksFile;

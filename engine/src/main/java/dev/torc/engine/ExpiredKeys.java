@@ -1,8 +1,8 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.Expired;
-import dev.torc.cluster.storage.ExpiryListener;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.Expired;
+import dev.torc.cluster.data.storage.ExpiryListener;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;

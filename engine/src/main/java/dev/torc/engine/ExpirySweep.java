@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.storage.ReplicaStore;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.storage.ReplicaStore;
+import dev.torc.cluster.data.time.Moment;
 
 /**
  * The removal of a shard's expired values. It is due every 100 ms, and stays due while more values have expired. No

@@ -1,17 +1,17 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.commit.ledger.QuickCheck;
-import dev.torc.cluster.disk.KnownDisks;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.batch.LedgerState;
+import dev.torc.cluster.data.disk.KnownDisks;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.SyncTimes;

@@ -1,10 +1,10 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Selected;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;

@@ -1,9 +1,9 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.commit.ledger.RecordTask;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.engine.database.Database;
 import java.util.ArrayList;
 import java.util.Arrays;

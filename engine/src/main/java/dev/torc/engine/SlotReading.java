@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.store.RocksReplicaStore;
 
 /**

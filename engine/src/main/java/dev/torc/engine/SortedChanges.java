@@ -1,10 +1,10 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.cluster.restore.KeyCopies;
 import dev.torc.cluster.restore.Replay;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.table.DiskKey;

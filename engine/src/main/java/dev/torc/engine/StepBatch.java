@@ -1,13 +1,13 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.LendStep;
-import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.LendStep;
+import dev.torc.cluster.data.storage.MigrationStep;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

@@ -4,9 +4,9 @@ import static dev.torc.engine.Scratch.fetch;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.config.EngineHost;
 import java.nio.file.Path;
 import java.security.SecureRandom;

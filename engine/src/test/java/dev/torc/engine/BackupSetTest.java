@@ -2,7 +2,7 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,9 +4,9 @@ import static dev.torc.engine.Scratch.fetch;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.version.StoredRecord;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;

@@ -2,14 +2,14 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.ExpiryListener;
-import dev.torc.cluster.storage.ReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.upkeep.Scheduler;
-import dev.torc.cluster.upkeep.WorkKind;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ExpiryListener;
+import dev.torc.cluster.data.storage.ReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.runtime.upkeep.Scheduler;
+import dev.torc.cluster.runtime.upkeep.WorkKind;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.function.ObjLongConsumer;

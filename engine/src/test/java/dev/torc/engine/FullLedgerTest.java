@@ -2,15 +2,15 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.cluster.environment.Requirement;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;

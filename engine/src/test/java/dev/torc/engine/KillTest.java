@@ -4,7 +4,7 @@ import static dev.torc.engine.Scratch.read;
 import static dev.torc.engine.Scratch.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.engine.config.Boot;
 import dev.torc.engine.database.Database;
 import dev.torc.protocol.collection.ValueType;

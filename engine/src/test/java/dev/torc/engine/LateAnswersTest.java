@@ -5,10 +5,10 @@ import static dev.torc.engine.Scratch.NOW;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.engine.database.Database;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;

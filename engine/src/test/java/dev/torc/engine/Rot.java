@@ -1,10 +1,10 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.store.RocksReplicaStore;
 import dev.torc.engine.table.Table;

@@ -3,11 +3,11 @@ package dev.torc.engine;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;

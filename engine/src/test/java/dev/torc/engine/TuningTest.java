@@ -2,9 +2,9 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.engine.config.OpenFiles;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.store.RocksReplicaStore;

@@ -1,15 +1,15 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.storage.StoreAnswer.Stored;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.CollectionState;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.ElementWrite;
-import dev.torc.cluster.version.SiblingLimits;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer.Stored;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.data.version.CollectionState;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.ElementWrite;
+import dev.torc.cluster.data.version.SiblingLimits;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -1,15 +1,15 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.AcceptorState;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.topology.FormerLayout;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.wire.gossip.PolicyCodec;
-import dev.torc.cluster.wire.gossip.TopologyCodec;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.AcceptorState;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.topology.FormerLayout;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.gossip.PolicyCodec;
+import dev.torc.cluster.network.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.files.MetadataBackup;
 import dev.torc.verticles.gossip.Keeping;

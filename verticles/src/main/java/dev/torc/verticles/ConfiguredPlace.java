@@ -1,7 +1,7 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.topology.OperatorChange;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.config.NodeConfig;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.OperatorChange;
 import dev.torc.engine.BackupReader;
 import dev.torc.engine.RocksEngine;
 import dev.torc.protocol.Bytes;

@@ -1,7 +1,7 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.message.NodeLoad;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.NodeLoad;
 import java.util.ArrayDeque;
 
 /**

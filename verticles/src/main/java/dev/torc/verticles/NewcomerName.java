@@ -1,10 +1,10 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.gossip.JoinRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

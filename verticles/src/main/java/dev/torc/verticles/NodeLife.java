@@ -1,11 +1,11 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.membership.start.Start;
 import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.cluster.membership.start.StartEffect.Role;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.gossip.MemberClaim;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;

@@ -1,11 +1,11 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.membership.GossipConfig;
+import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.membership.detection.DetectionConfig;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.gossip.GossipConfig;
 import dev.torc.cluster.membership.start.StartConfig;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.config.NodeConfig;

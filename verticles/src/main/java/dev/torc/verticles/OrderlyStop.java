@@ -1,6 +1,6 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.gossip.GossipVerticle;
 import dev.torc.verticles.time.SystemClock;

@@ -1,12 +1,12 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.fitness.AwaitedHints;
-import dev.torc.cluster.fitness.FitnessJudge;
-import dev.torc.cluster.fitness.PauseShare;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Fitness.Trouble;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.membership.fitness.AwaitedHints;
+import dev.torc.cluster.membership.fitness.FitnessJudge;
+import dev.torc.cluster.membership.fitness.PauseShare;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Fitness.Trouble;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.loop.ExecutorLoad;
 import dev.torc.verticles.time.SystemClock;

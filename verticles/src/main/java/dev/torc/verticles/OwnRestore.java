@@ -1,7 +1,7 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.membership.Founding;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.gossip.Founding;
 import dev.torc.cluster.membership.start.Directory;
 import dev.torc.cluster.membership.start.RestoreId;
 import dev.torc.cluster.membership.start.Start;

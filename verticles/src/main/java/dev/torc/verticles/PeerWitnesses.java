@@ -1,9 +1,9 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.port.Witnesses;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

@@ -2,13 +2,13 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.AcceptorState;
-import dev.torc.cluster.ring.Ballot;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.data.ring.AcceptorState;
+import dev.torc.cluster.data.ring.Ballot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.topology.OperatorChange;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.protocol.Bytes;

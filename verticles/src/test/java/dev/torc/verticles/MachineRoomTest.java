@@ -2,8 +2,8 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.NodeLoad;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.NodeLoad;
 import org.junit.jupiter.api.Test;
 
 class MachineRoomTest {

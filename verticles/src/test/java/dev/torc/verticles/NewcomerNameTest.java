@@ -2,13 +2,13 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyExamples;
-import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.TopologyExamples;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
+import dev.torc.cluster.network.wire.gossip.JoinRequest;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,10 +2,10 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.membership.Founding;
+import dev.torc.cluster.membership.gossip.Founding;
 import dev.torc.cluster.membership.start.RestoreId;
 import dev.torc.cluster.membership.start.StartEffect.ChooseBackup;
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.engine.files.NodeIdentity;
 import java.nio.file.Path;
 import java.util.List;

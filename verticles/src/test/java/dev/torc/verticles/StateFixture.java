@@ -1,12 +1,12 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
 import dev.torc.cluster.membership.detection.HealthReport;
 import dev.torc.cluster.membership.detection.PeerHealth;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.verticles.client.command.NodeState;

@@ -1,9 +1,8 @@
 /**
- * Which nodes are members of the cluster, and the policies that they share. All nodes learn both by gossip, without a
- * leader. The package {@code detection} below decides which members are up.
+ * Which nodes belong to the cluster, which of them are up and fit, and which slots they own. The members spread their
+ * state by gossip, and agree on each topology.
  *
  * <p>
- * Start with {@link dev.torc.cluster.membership.Gossiper}, then read {@link dev.torc.cluster.membership.MemberTable}
- * and {@link dev.torc.cluster.membership.Founding}.
+ * Read first: {@link dev.torc.cluster.membership.gossip.Gossiper}, {@link dev.torc.cluster.membership.topology.Agreement}.
  */
 package dev.torc.cluster.membership;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.path;
 
 import dev.torc.cluster.commit.execution.ValueBlocks;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.order.Line;

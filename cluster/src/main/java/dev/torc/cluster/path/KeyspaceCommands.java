@@ -1,17 +1,17 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ValueReplies;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.KeyspaceCommand;

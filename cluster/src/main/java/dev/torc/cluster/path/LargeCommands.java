@@ -1,15 +1,15 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.ProgramWork;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.RequestId;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;

@@ -5,7 +5,7 @@ import dev.torc.cluster.path.CommandPath.Unordered;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.RequestId;
-import dev.torc.cluster.requirement.Requirement;
+import dev.torc.cluster.quorum.requirement.Requirement;
 import dev.torc.commands.program.ProgramLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;

@@ -1,14 +1,14 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ValueReplies;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
 import dev.torc.commands.run.Lookups;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;

@@ -1,15 +1,15 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.InParts;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.session.RecentWrites;
-import dev.torc.cluster.session.RecentWrites.Figure;
-import dev.torc.cluster.session.RecentWrites.Question;
-import dev.torc.cluster.session.RecentWrites.Write;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.quorum.session.RecentWrites;
+import dev.torc.cluster.quorum.session.RecentWrites.Figure;
+import dev.torc.cluster.quorum.session.RecentWrites.Question;
+import dev.torc.cluster.quorum.session.RecentWrites.Write;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.SegmentedValues;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.SegmentedValues;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.algorithm.SparseBytes;
 import dev.torc.commands.algorithm.StringSegments;
 import dev.torc.protocol.Bytes;

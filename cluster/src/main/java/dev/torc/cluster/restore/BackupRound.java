@@ -1,6 +1,6 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,7 +66,7 @@ public final class Coverage {
 
   /**
    * @param topologies by epoch
-   * @param counts the history of {@link dev.torc.cluster.policy.ReplicaCounts#inUse}; empty if no policy has an N
+   * @param counts the history of {@link dev.torc.cluster.data.policy.ReplicaCounts#inUse}; empty if no policy has an N
    * @param skewMillis {@code clock.max-skew}
    */
   public Coverage(List<Log> logs, List<Dated<Topology>> topologies, List<Dated<List<Integer>>> counts, long skewMillis,

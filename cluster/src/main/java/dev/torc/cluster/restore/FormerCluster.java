@@ -1,11 +1,11 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Holders;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.Holders;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

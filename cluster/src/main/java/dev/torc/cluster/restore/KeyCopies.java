@@ -1,10 +1,10 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.Decisions;
-import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.repair.migration.Decisions;
+import dev.torc.cluster.repair.migration.FormerState;
 
 /**
  * All that the copies of several nodes hold of one key: records, hints, and the acceptors' states of format 1 or 2.

@@ -1,7 +1,7 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
 import java.util.List;
 import java.util.function.BiConsumer;
 

@@ -1,8 +1,8 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.Decisions;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.repair.migration.Decisions;
 import java.util.function.Function;
 
 /**

@@ -2,8 +2,8 @@ package dev.torc.cluster.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.restore.BackupRound.Step;
-import dev.torc.cluster.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,16 +2,16 @@ package dev.torc.cluster.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.ring.Holders;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.cluster.restore.Coverage.Base;
 import dev.torc.cluster.restore.Coverage.Dated;
 import dev.torc.cluster.restore.Coverage.Log;
 import dev.torc.cluster.restore.Coverage.Range;
 import dev.torc.cluster.restore.Coverage.Span;
-import dev.torc.cluster.ring.Holders;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Topology;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -2,14 +2,14 @@ package dev.torc.cluster.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.migration.Decisions;
-import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.migration.FormerStateBytes;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.repair.migration.Decisions;
+import dev.torc.cluster.repair.migration.FormerState;
+import dev.torc.cluster.repair.migration.FormerStateBytes;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,16 +2,16 @@ package dev.torc.cluster.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Holders;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.Holders;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Map;

@@ -2,17 +2,17 @@ package dev.torc.cluster.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.Decisions;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.CollectionState;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Publication;
-import dev.torc.cluster.version.Purge;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.version.CollectionState;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Publication;
+import dev.torc.cluster.data.version.Purge;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.repair.migration.Decisions;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.nio.charset.StandardCharsets;

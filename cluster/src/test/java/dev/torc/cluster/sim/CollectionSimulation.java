@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;

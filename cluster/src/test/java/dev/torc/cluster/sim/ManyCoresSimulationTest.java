@@ -2,8 +2,8 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.environment.TestSize;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.Threads;

@@ -2,9 +2,9 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.fault.FaultPlan;

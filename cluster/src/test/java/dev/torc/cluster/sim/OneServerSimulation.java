@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.requirement.DefaultLevels;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;

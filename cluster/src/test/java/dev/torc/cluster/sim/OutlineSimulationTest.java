@@ -2,14 +2,14 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.TinyOutlines;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Seeds;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TinyOutlines;
-import dev.torc.cluster.time.Moment;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -2,14 +2,14 @@ package dev.torc.compat.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.environment.Requirement;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
+import dev.torc.cluster.network.wire.PeerHello;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
 import dev.torc.compat.client.ClusterWork;
 import dev.torc.compat.client.CountingClients;
 import dev.torc.compat.client.TlsClients;

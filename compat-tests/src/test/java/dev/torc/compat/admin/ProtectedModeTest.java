@@ -2,11 +2,11 @@ package dev.torc.compat.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.wire.bytes.FrameQueue;
-import dev.torc.cluster.wire.gossip.GossipCodec;
-import dev.torc.cluster.wire.gossip.StateRequest;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.wire.bytes.FrameQueue;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;

@@ -2,8 +2,8 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.cluster.environment.Requirement;
-import dev.torc.cluster.key.Slot;
 import dev.torc.compat.client.ClusterWork;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;

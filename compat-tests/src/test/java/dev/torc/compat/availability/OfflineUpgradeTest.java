@@ -2,7 +2,7 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;

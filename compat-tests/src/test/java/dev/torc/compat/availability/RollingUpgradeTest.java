@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.torc.cluster.environment.TestSize;
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;
 import dev.torc.compat.process.Load;

@@ -1,7 +1,7 @@
 package dev.torc.compat.chaos;
 
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.compat.history.KeyCopy;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;

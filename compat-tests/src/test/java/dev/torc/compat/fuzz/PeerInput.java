@@ -2,15 +2,15 @@ package dev.torc.compat.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.PeerCodec;
-import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.SampleMessages;
-import dev.torc.cluster.wire.bytes.FrameAssembler;
-import dev.torc.cluster.wire.gossip.GossipCodec;
-import dev.torc.cluster.wire.gossip.JoinRequest;
-import dev.torc.cluster.wire.gossip.StateRequest;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.wire.PeerCodec;
+import dev.torc.cluster.network.wire.PeerHello;
+import dev.torc.cluster.network.wire.SampleMessages;
+import dev.torc.cluster.network.wire.bytes.FrameAssembler;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.wire.gossip.JoinRequest;
+import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.torc.compat.history;
 
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.VersionVector;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

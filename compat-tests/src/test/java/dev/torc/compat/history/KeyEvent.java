@@ -1,7 +1,7 @@
 package dev.torc.compat.history;
 
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.Dot;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,6 @@
 package dev.torc.compat.history;
 
-import dev.torc.cluster.version.Context;
+import dev.torc.cluster.data.version.Context;
 import dev.torc.compat.history.KeyEvent.Read;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.torc.compat.history;
 
-import dev.torc.cluster.version.Context;
+import dev.torc.cluster.data.version.Context;
 import dev.torc.compat.history.KeyEvent.Read;
 import dev.torc.compat.history.KeyEvent.Write;
 import dev.torc.compat.resp.KvReply;

@@ -1,8 +1,8 @@
 package dev.torc.compat.history;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.wire.record.ContextText;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.network.wire.record.ContextText;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.torc.compat.history;
 
-import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.data.version.Dot;
 import dev.torc.compat.history.KeyEvent.Read;
 import dev.torc.compat.history.KeyEvent.Write;
 import java.util.ArrayList;

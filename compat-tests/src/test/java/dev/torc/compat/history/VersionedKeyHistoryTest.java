@@ -2,9 +2,9 @@ package dev.torc.compat.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.compat.history.KeyEvent.Read;
 import java.util.List;
 import java.util.Map;

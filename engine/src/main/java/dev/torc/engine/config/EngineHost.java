@@ -1,7 +1,7 @@
 package dev.torc.engine.config;
 
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.time.Moment;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -1,9 +1,9 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.HintAnswer;
-import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.HintAnswer;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.CurrentSlots;

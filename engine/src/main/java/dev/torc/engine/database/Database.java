@@ -1,14 +1,14 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.HintQuota;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.slot.ProofState;
-import dev.torc.cluster.storage.slot.Strays;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.storage.HintQuota;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.data.storage.slot.Strays;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.config.DiskState;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
@@ -234,7 +234,7 @@ public final class Database implements AutoCloseable, FormerStates.Host {
     return refusal.line();
   }
 
-  /** For this time the store removes nothing ({@link dev.torc.cluster.storage.StepContext#keepsAll}). */
+  /** For this time the store removes nothing ({@link dev.torc.cluster.data.storage.StepContext#keepsAll}). */
   public void keepAll(long millis) {
     keepsUntilMillis = now().steadyMillis() + millis;
   }

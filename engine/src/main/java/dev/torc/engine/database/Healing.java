@@ -1,6 +1,6 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.files.DiskSpace;
 import dev.torc.engine.table.Tables;

@@ -1,8 +1,8 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.copies.DiskVerdict;
-import dev.torc.cluster.disk.Disks;
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.data.disk.Disks;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.membership.copies.DiskVerdict;
 import dev.torc.engine.files.CurrentSlots;
 import dev.torc.engine.files.DatabaseFiles;
 import dev.torc.engine.files.DirectoryTree;

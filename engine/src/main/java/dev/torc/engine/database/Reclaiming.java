@@ -1,7 +1,7 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.engine.table.Tables;
 import dev.torc.engine.table.TablesWrite;
 import java.util.concurrent.ExecutorService;

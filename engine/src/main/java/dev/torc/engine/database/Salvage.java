@@ -1,6 +1,6 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.slot.SlotBook;
 import dev.torc.engine.table.Tables;

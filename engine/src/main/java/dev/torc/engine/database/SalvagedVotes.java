@@ -1,7 +1,7 @@
 package dev.torc.engine.database;
 
 import dev.torc.cluster.commit.ledger.LedgerRows;
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.engine.table.TornRange;

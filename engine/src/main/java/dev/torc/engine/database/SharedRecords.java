@@ -1,9 +1,9 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DatabaseFiles;

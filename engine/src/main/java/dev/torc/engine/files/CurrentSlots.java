@@ -1,7 +1,7 @@
 package dev.torc.engine.files;
 
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.wire.gossip.DiskCodec;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.network.wire.gossip.DiskCodec;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.torc.engine.files;
 
-import dev.torc.cluster.disk.KnownDisks;
-import dev.torc.cluster.wire.gossip.DiskCodec;
+import dev.torc.cluster.data.disk.KnownDisks;
+import dev.torc.cluster.network.wire.gossip.DiskCodec;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;

@@ -1,8 +1,8 @@
 package dev.torc.engine.files;
 
-import dev.torc.cluster.disk.Disks;
-import dev.torc.cluster.message.GossipMessage.State;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.disk.Disks;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.engine.config.EngineException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

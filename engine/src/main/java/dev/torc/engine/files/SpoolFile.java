@@ -1,6 +1,6 @@
 package dev.torc.engine.files;
 
-import dev.torc.cluster.batch.Spool;
+import dev.torc.cluster.data.batch.Spool;
 import dev.torc.protocol.Bytes;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,15 +1,15 @@
 package dev.torc.engine.migration;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.storage.MigrationAnswer;
-import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.MigrationAnswer;
+import dev.torc.cluster.data.storage.MigrationStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.wire.record.RecordCodec;
+import dev.torc.cluster.repair.migration.FormerState;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.slot.UnsettledKeys;
 import dev.torc.engine.table.Budget;

@@ -1,16 +1,16 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.storage.element.Survey;
-import dev.torc.cluster.version.CollectionState;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Purge;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.storage.element.Survey;
+import dev.torc.cluster.data.version.CollectionState;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Purge;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;

@@ -1,12 +1,12 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.element.RecentElements;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.CollectionState;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.RecentElements;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.CollectionState;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.OrderKey;

@@ -1,12 +1,12 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.table.Budget;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;

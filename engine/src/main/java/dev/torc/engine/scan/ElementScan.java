@@ -1,10 +1,10 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.KeyCursor;
 import dev.torc.engine.table.Tables;

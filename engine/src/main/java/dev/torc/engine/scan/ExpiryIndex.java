@@ -1,11 +1,11 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.reaping.ExpiryTimes;
-import dev.torc.cluster.storage.StepContext;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StepContext;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.repair.reaping.ExpiryTimes;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;

@@ -1,11 +1,11 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.HintAnswer;
-import dev.torc.cluster.storage.HintAnswer.Listed;
-import dev.torc.cluster.storage.HintAnswer.Pending;
-import dev.torc.cluster.storage.HintAnswer.Tally;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.wire.HintCodec;
+import dev.torc.cluster.data.storage.HintAnswer;
+import dev.torc.cluster.data.storage.HintAnswer.Listed;
+import dev.torc.cluster.data.storage.HintAnswer.Pending;
+import dev.torc.cluster.data.storage.HintAnswer.Tally;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.network.wire.HintCodec;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.HintKey;
 import dev.torc.engine.table.RowRange;

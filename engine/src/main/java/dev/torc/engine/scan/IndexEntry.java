@@ -1,14 +1,14 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Publication;
-import dev.torc.cluster.version.Purge;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Publication;
+import dev.torc.cluster.data.version.Purge;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -1,11 +1,11 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeStep.Digests;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.RecordHash;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.storage.TreeAnswer;
+import dev.torc.cluster.data.storage.TreeStep.Digests;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.RecordHash;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

@@ -1,14 +1,14 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.StoreAnswer.Page;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.StoreAnswer.Page;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.KeyCursor;

@@ -1,9 +1,9 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

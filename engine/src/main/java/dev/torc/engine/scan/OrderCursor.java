@@ -1,7 +1,7 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.storage.element.Survey;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.RowRange;

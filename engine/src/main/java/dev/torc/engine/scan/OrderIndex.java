@@ -1,10 +1,10 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

@@ -1,10 +1,10 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.storage.element.Survey;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.storage.element.Survey;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.table.Budget;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;

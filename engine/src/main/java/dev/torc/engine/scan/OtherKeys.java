@@ -1,8 +1,8 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreStep.Scan;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreStep.Scan;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.RowRange;

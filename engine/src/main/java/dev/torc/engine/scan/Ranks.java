@@ -1,6 +1,6 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.version.Element;
+import dev.torc.cluster.data.version.Element;
 import dev.torc.engine.table.Budget;
 import dev.torc.protocol.Bytes;
 import org.rocksdb.RocksDBException;

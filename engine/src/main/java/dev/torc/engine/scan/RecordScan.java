@@ -1,9 +1,9 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer.Page;
-import dev.torc.cluster.storage.StoreStep.Scan;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer.Page;
+import dev.torc.cluster.data.storage.StoreStep.Scan;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.KeyCursor;
 import dev.torc.engine.table.Tables;

@@ -1,9 +1,9 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.SlotAnswer;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.storage.SlotAnswer;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.engine.slot.SlotBook;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.Table;

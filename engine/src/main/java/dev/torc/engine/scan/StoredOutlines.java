@@ -1,10 +1,10 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

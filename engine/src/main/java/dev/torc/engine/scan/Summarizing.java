@@ -1,7 +1,7 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.table.Budget;
 import dev.torc.engine.table.KeyCursor;

@@ -1,12 +1,12 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.engine.table.Budget;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;

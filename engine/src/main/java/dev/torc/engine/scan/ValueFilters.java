@@ -1,7 +1,7 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Survey;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Payload;
 import java.util.NavigableMap;

@@ -1,7 +1,7 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.table.Budget;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;

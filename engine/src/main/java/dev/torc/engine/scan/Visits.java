@@ -1,6 +1,6 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

@@ -1,7 +1,7 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.StoredRecord;
 
 /**
  * How many of some keys have a value that expires.

@@ -1,7 +1,7 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

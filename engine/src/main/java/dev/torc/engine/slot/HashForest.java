@@ -1,13 +1,13 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.slot.TreeNodes;
-import dev.torc.cluster.storage.slot.Trees;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
+import dev.torc.cluster.data.storage.slot.Trees;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;

@@ -1,9 +1,9 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**

@@ -1,13 +1,13 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.storage.slot.SlotStates;
-import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.storage.slot.SlotStates;
+import dev.torc.cluster.data.storage.slot.Wholeness;
 import dev.torc.engine.config.Forgotten;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
@@ -52,7 +52,7 @@ public final class SlotBook implements SlotStates {
   private volatile boolean isInDoubt;
   /** The era since which slots lack only the writes that this node missed while it was absent; 0 if there is none. */
   private volatile long awayEra;
-  /** For each slot, the epoch of the last {@link dev.torc.cluster.storage.SlotStep.Gain}. */
+  /** For each slot, the epoch of the last {@link dev.torc.cluster.data.storage.SlotStep.Gain}. */
   private final AtomicLongArray gainedIn = new AtomicLongArray(Slot.COUNT);
   /** For each slot, how many records this process has copied from other nodes. */
   private final AtomicLongArray copied = new AtomicLongArray(Slot.COUNT);

@@ -1,7 +1,7 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;

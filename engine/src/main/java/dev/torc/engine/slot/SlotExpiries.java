@@ -1,6 +1,6 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

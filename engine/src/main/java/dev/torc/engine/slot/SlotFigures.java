@@ -1,6 +1,6 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
 import java.util.Arrays;
 import java.util.TreeMap;
 

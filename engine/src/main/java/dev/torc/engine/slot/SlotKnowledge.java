@@ -1,8 +1,8 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.table.MetaKey;

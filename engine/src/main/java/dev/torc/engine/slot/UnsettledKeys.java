@@ -1,8 +1,8 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.MigrationStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
 import dev.torc.engine.table.Tables;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;

@@ -1,9 +1,9 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.storage.FarWrites;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.FarWrites;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;

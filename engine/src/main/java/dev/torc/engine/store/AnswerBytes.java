@@ -1,7 +1,7 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.storage.AnswerSizes;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.AnswerSizes;
+import dev.torc.cluster.data.storage.StoreAnswer;
 
 /**
  * The stored data in the answers of one batch, and in earlier ones that still wait for their event loops. A batch has

@@ -1,16 +1,16 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.AnswerSizes;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.LendStep;
-import dev.torc.cluster.storage.StepContext;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Parts;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.storage.AnswerSizes;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.LendStep;
+import dev.torc.cluster.data.storage.StepContext;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Parts;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
 import java.util.ArrayList;

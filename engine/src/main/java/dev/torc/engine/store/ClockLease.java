@@ -1,7 +1,7 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.time.HybridClock;
 import dev.torc.engine.slot.Incarnation;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;

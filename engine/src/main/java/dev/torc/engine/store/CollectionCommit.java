@@ -1,11 +1,11 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.StepContext;
-import dev.torc.cluster.version.Purge;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.StepContext;
+import dev.torc.cluster.data.version.Purge;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.Leftovers;

@@ -1,11 +1,11 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.reaping.ExpiryTimes;
-import dev.torc.cluster.storage.ExpiryListener;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ExpiryListener;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.repair.reaping.ExpiryTimes;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ElementScan;
 import dev.torc.engine.scan.ExpiryIndex;

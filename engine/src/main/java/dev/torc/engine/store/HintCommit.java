@@ -1,8 +1,8 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.Hint;
-import dev.torc.cluster.wire.HintCodec;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.Hint;
+import dev.torc.cluster.network.wire.HintCodec;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.store.WorkingSets.HintId;
 import dev.torc.engine.table.HintKey;

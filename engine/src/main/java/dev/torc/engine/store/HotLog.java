@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import java.lang.invoke.MethodHandles;

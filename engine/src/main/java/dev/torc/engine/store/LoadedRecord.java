@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 
 /**
  * A record that was read without the store's lock. A write may have passed that read. So the cache takes the record

@@ -1,8 +1,8 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Murmur3;
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Murmur3;
+import dev.torc.cluster.data.key.Slot;
 import java.util.Arrays;
 
 /**

@@ -1,14 +1,14 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.cluster.wire.HintCodec;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
+import dev.torc.cluster.network.wire.HintCodec;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.database.AsideDatabase;
 import dev.torc.engine.database.AsideDatabase.View;
 import dev.torc.engine.database.Database;

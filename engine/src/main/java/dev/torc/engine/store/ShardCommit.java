@@ -1,12 +1,12 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.Change;
-import dev.torc.cluster.storage.ChangeRow;
-import dev.torc.cluster.storage.StepContext;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.ChangeCodec;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.Change;
+import dev.torc.cluster.data.storage.ChangeRow;
+import dev.torc.cluster.data.storage.StepContext;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.ChangeCodec;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.scan.CollectionCounts;

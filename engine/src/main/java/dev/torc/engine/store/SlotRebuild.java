@@ -1,14 +1,14 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.storage.slot.TreeNodes;
-import dev.torc.cluster.version.RecordHash;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
+import dev.torc.cluster.data.version.RecordHash;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.slot.Expiries;
 import dev.torc.engine.slot.HashForest;
 import dev.torc.engine.slot.SlotCounts;

@@ -1,13 +1,13 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.SlotStep.OnSlot;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreAnswer.Cause;
-import dev.torc.cluster.storage.StoreAnswer.Failed;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.SlotStep.OnSlot;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreAnswer.Cause;
+import dev.torc.cluster.data.storage.StoreAnswer.Failed;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.slot.SlotBook;
@@ -113,7 +113,7 @@ final class SlotRun {
     return completed.getOrDefault(slot, database.book().wholeness(slot));
   }
 
-  /** The same for {@link dev.torc.cluster.storage.slot.SlotStates#lacking}. */
+  /** The same for {@link dev.torc.cluster.data.storage.slot.SlotStates#lacking}. */
   private Wholeness lacking(int slot) {
     var wholeness = wholeness(slot);
     return wholeness.isWhole() ? wanted.getOrDefault(slot, database.book().wanted(slot)) : wholeness;

@@ -1,8 +1,8 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;

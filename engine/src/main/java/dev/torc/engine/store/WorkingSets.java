@@ -1,12 +1,12 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.Change;
-import dev.torc.cluster.storage.Hint;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.HintCodec;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.Change;
+import dev.torc.cluster.data.storage.Hint;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.HintCodec;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;

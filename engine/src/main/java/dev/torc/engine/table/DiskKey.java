@@ -1,7 +1,7 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
 import java.nio.ByteBuffer;
 
 /**

@@ -1,6 +1,6 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import java.math.BigInteger;
 import java.util.TreeSet;
 import org.rocksdb.RocksDBException;

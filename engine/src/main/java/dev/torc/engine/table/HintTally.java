@@ -1,8 +1,8 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintAnswer.Missed;
-import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.HintAnswer.Missed;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;

@@ -1,8 +1,8 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.RocksDBException;

@@ -1,6 +1,6 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.LongAdder;

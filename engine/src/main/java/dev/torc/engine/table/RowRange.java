@@ -1,6 +1,6 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.stream.Stream;

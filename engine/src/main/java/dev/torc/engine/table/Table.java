@@ -15,7 +15,7 @@ public enum Table {
   META("meta"),
   /** {@link DiskKey} to the state of an acceptor of format 1 or 2. The migration empties it. */
   ACCEPTORS("acceptors"),
-  /** {@link HintKey} to the hint for that owner ({@link dev.torc.cluster.storage.Hint}). */
+  /** {@link HintKey} to the hint for that owner ({@link dev.torc.cluster.data.storage.Hint}). */
   HINTS("hints"),
   /** The time when each hint began and its {@link HintKey}, to nothing. */
   HINT_AGES("hint-ages"),

@@ -1,7 +1,7 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.storage.StoreStep.Scan;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.storage.StoreStep.Scan;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.files.DatabaseFiles;

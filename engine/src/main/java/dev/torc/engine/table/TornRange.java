@@ -1,6 +1,6 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.engine.config.EngineConfig;
 import java.util.Arrays;
 import java.util.concurrent.ThreadLocalRandom;

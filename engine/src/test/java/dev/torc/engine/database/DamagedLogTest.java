@@ -3,12 +3,12 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.migration.FormerStateBytes;
-import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.MigrationStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.repair.migration.FormerState;
+import dev.torc.cluster.repair.migration.FormerStateBytes;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.table.Tables;

@@ -3,9 +3,9 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.slot.Wholeness;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.DiskState;

@@ -7,11 +7,11 @@ import static dev.torc.engine.Scratch.read;
 import static dev.torc.engine.Scratch.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.StoreAnswer.Cause;
+import dev.torc.cluster.data.storage.StoreAnswer.Failed;
+import dev.torc.cluster.data.storage.StoreAnswer.Held;
+import dev.torc.cluster.data.storage.StoreAnswer.Stored;
 import dev.torc.cluster.environment.Requirement;
-import dev.torc.cluster.storage.StoreAnswer.Cause;
-import dev.torc.cluster.storage.StoreAnswer.Failed;
-import dev.torc.cluster.storage.StoreAnswer.Held;
-import dev.torc.cluster.storage.StoreAnswer.Stored;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.DiskState;
 import dev.torc.engine.store.RocksReplicaStore;

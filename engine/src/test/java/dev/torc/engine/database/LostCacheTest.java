@@ -3,9 +3,9 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.engine.Rot;
+import dev.torc.cluster.data.storage.slot.Wholeness;
 import dev.torc.engine.OpenFiles;
+import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.Boot;
 import dev.torc.engine.config.WriteSync;

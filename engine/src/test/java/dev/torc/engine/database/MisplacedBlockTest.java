@@ -3,7 +3,7 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreAnswer;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.table.Tables;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.data.storage.slot.Wholeness;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.WriteSync;

@@ -6,10 +6,10 @@ import static dev.torc.engine.Scratch.foreign;
 import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintAnswer;
-import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.HintAnswer;
+import dev.torc.cluster.data.storage.HintStep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;

@@ -4,10 +4,10 @@ import static dev.torc.engine.Scratch.BOOT;
 import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.DiskState;

@@ -4,9 +4,9 @@ import static dev.torc.engine.faults.Replicas.BOOT;
 import static dev.torc.engine.faults.Replicas.NEXT_BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.disk.KnownDisks;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.disk.KnownDisks;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.EngineException;

@@ -1,9 +1,9 @@
 package dev.torc.engine.faults;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

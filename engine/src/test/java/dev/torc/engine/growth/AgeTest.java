@@ -2,8 +2,8 @@ package dev.torc.engine.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.cluster.environment.TestSize;
-import dev.torc.cluster.key.Slot;
 import dev.torc.engine.table.Table;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,19 +2,19 @@ package dev.torc.engine.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.Fetched;
 import dev.torc.cluster.commit.execution.Lane;
 import dev.torc.cluster.commit.execution.Need;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramHost;
 import dev.torc.commands.program.ProgramLimits;

@@ -2,7 +2,7 @@ package dev.torc.engine.growth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.engine.ExpiredKeys;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.OldestTombstone;

@@ -1,8 +1,8 @@
 package dev.torc.engine.growth;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.engine.Scratch;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;

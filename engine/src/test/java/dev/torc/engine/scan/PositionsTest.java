@@ -2,12 +2,12 @@ package dev.torc.engine.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -2,17 +2,17 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.storage.slot.TreeNodes;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.TreeAnswer;
+import dev.torc.cluster.data.storage.TreeStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.engine.Batches;
 import dev.torc.engine.Scratch;
 import dev.torc.protocol.Bytes;

@@ -2,7 +2,7 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;
 import java.util.HashMap;

@@ -3,10 +3,10 @@ package dev.torc.engine.store;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.slot.TreeNodes;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.slot.TreeNodes;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.EngineHost;

@@ -3,7 +3,7 @@ package dev.torc.engine.store;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.engine.Scratch;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;

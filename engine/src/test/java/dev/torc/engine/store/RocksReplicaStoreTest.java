@@ -2,14 +2,14 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.ReplicaStore;
-import dev.torc.cluster.storage.ReplicaStoreContract;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.storage.ReplicaStore;
+import dev.torc.cluster.data.storage.ReplicaStoreContract;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.database.Database;
 import java.nio.file.Path;

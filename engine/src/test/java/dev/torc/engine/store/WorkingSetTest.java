@@ -2,11 +2,11 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.table.Tables;

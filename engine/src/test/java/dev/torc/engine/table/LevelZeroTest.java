@@ -2,9 +2,9 @@ package dev.torc.engine.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.engine.Scratch;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.torc.engine.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.data.storage.element.Survey;
 import dev.torc.engine.Scratch;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;

@@ -23,6 +23,7 @@ import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -32,18 +33,22 @@ import java.util.stream.Stream;
 
 /** The rules of the architecture for the code below {@code root}: Torc's own code, or the code that breaks them. */
 record Architecture(String root) {
-  private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
-      "reaping", "topology", "restore",
-      "session", "notification", "commit.ledger", "commit.decision", "commit.level", "commit.route", "commit.executor",
-      "commit.ordered", "coordinator", "fitness", "sentinel");
-  /** These packages consist of coordinations or run them, and so belong to that feature. */
-  private static final List<String> COORDINATIONS = List.of("commit.level", "commit.route", "commit.executor",
-      "commit.ordered", "coordinator");
-  private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "batch", "table",
-      "wire",
-      "storage", "message", "migration", "copies", "disk",
-      "broadcast", "policy", "requirement", "version",
-      "link", "ring", "key", "time");
+  /** The groups of {@code cluster}, the lowest first. A group imports only from lines above its own. */
+  private static final List<List<String>> GROUPS = List.of(List.of("data"), List.of("network"), List.of("runtime"),
+      List.of("quorum", "membership", "repair", "pubsub"), List.of("commit", "restore"), List.of("node", "path"));
+  private static final List<String> FEATURES = List.of("membership.gossip", "membership.detection", "membership.start",
+      "membership.topology", "membership.fitness", "membership.sentinel", "quorum.operation", "quorum.read",
+      "quorum.write", "quorum.repair", "quorum.keyspace", "quorum.element", "quorum.session", "repair.hint",
+      "repair.antientropy", "repair.recovery", "repair.reaping", "restore", "pubsub.notification", "commit.ledger",
+      "commit.decision", "commit.level", "commit.route", "commit.executor", "commit.ordered", "node.coordinator");
+  /** These packages consist of coordinations or run them, and so are one feature. */
+  private static final List<String> COORDINATIONS = List.of("quorum.operation", "quorum.read", "quorum.write",
+      "quorum.repair", "quorum.keyspace", "quorum.element", "commit.level", "commit.route", "commit.executor",
+      "commit.ordered", "node.coordinator");
+  /** These packages are one feature, too. */
+  private static final List<String> GOSSIP = List.of("membership.gossip", "membership.detection", "membership.start");
+  private static final List<String> GROUND = List.of("data", "network", "runtime", "commit.execution",
+      "repair.migration", "membership.copies", "pubsub.broadcast", "quorum.requirement");
 
   /**
    * The packages of each module in their order, the lowest first. A package imports only from lines above its own, and
@@ -64,17 +69,16 @@ record Architecture(String root) {
       Map.entry("engine",
           List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("migration"),
               List.of("database"), List.of("scan"), List.of("store"), List.of(""))),
-      Map.entry("cluster.storage", List.of(List.of("element", "slot"), List.of(""))),
+      Map.entry("cluster.data.storage", List.of(List.of("element", "slot"), List.of(""))),
       Map.entry("cluster.path", List.of(List.of("port"), List.of("request"), List.of("order"), List.of(""))),
-      Map.entry("cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of(""))),
-      Map.entry("cluster.membership", List.of(List.of("detection"), List.of(""), List.of("start"))),
+      Map.entry("cluster.network.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of(""))),
+      Map.entry("cluster.membership", List.of(List.of("detection"), List.of("gossip"), List.of("start"))),
       Map.entry("cluster",
-          List.of(List.of("batch"), List.of("storage"), List.of("message"), List.of("wire"),
-              List.of("commit.execution"), List.of("coordination.operation"), List.of("coordination.repair"),
+          List.of(List.of("data.batch"), List.of("data.storage"), List.of("network.message"), List.of("network.wire"),
+              List.of("commit.execution"), List.of("quorum.operation"), List.of("quorum.repair"),
               List.of("commit.level", "commit.route"), List.of("commit.executor"),
-              List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
-                  "commit.ordered"),
-              List.of("coordinator"), List.of("tasks"))),
+              List.of("quorum.read", "quorum.write", "quorum.keyspace", "quorum.element", "commit.ordered"),
+              List.of("node.coordinator"), List.of("node.tasks"))),
       Map.entry("verticles",
           List.of(List.of("time"), List.of("transfer"), List.of("config.file"), List.of("config.memory"),
               List.of("security"), List.of("config"),
@@ -195,7 +199,7 @@ record Architecture(String root) {
 
   ArchRule theClusterHasKnownPackages() {
     return classes().that().resideInAPackage(below("cluster")).and().doNotHaveSimpleName("package-info")
-        .and().resideOutsideOfPackages(below("cluster.path"), below("cluster.tasks"))
+        .and().resideOutsideOfPackages(below("cluster.path"), below("cluster.node.tasks"))
         .should().resideInAnyPackage(rooms(Stream.concat(FEATURES.stream(), GROUND.stream()).toList()));
   }
 
@@ -207,7 +211,7 @@ record Architecture(String root) {
 
   /** Only a start and a restore know the migration. Its steps pass through the classes that carry every step. */
   ArchRule noRequestKnowsTheMigration() {
-    var migration = new String[] {below("cluster.migration"), below("engine.migration")};
+    var migration = new String[] {below("cluster.repair.migration"), below("engine.migration")};
     var opening = "Database|NodeTasks|Restore|BackupReader|KeyCopies|RestoredRecords";
     var carrying = "StepCodec|MigrationCodec|StoreLinks|StepBatch|RocksReplicaStore|UnsettledKeys";
     return CompositeArchRule
@@ -218,9 +222,16 @@ record Architecture(String root) {
             .dependOnClassesThat().haveNameMatching(named("MigrationStep|MigrationAnswer")));
   }
 
-  ArchRule theCommitProtocolLiesAboveCoordination() {
-    return noClasses().that().resideInAPackage(below("cluster.coordination")).should().dependOnClassesThat()
-        .resideInAnyPackage(below("cluster.commit"), below("cluster.coordinator"));
+  ArchRule theGroupsOfTheClusterKeepTheirOrder() {
+    var rules = new ArrayList<ArchRule>();
+    for (int line = 0; line < GROUPS.size(); line++) {
+      for (var group : GROUPS.get(line)) {
+        var above = GROUPS.stream().skip(line).flatMap(List::stream).filter(other -> !other.equals(group)).toList();
+        rules.add(noClasses().that().resideInAPackage(below("cluster." + group)).should().dependOnClassesThat()
+            .resideInAnyPackage(rooms(above)).allowEmptyShould(true));
+      }
+    }
+    return CompositeArchRule.of(rules);
   }
 
   ArchRule featuresDoNotImportEachOther() {
@@ -343,6 +354,7 @@ record Architecture(String root) {
       public SliceIdentifier getIdentifierOf(JavaClass type) {
         return FEATURES.stream().filter(feature -> isBelow(type, "cluster." + feature)).findFirst()
             .map(feature -> COORDINATIONS.contains(feature) ? "coordination" : feature)
+            .map(feature -> GOSSIP.contains(feature) ? "gossip" : feature)
             .map(SliceIdentifier::of).orElseGet(SliceIdentifier::ignore);
       }
 

@@ -1,8 +1,8 @@
 package dev.torc.verticles.admission;
 
-import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.membership.gossip.KeySpread;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.admission;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.membership.KeySpread.Step;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.gossip.KeySpread;
+import dev.torc.cluster.membership.gossip.KeySpread.Step;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.binary.MalformedException;

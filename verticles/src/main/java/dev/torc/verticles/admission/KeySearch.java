@@ -1,12 +1,12 @@
 package dev.torc.verticles.admission;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.wire.gossip.GossipCodec;
-import dev.torc.cluster.wire.gossip.StateRequest;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.PeerCall.NoProofException;
 import dev.torc.verticles.config.NodeConfig;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.admission;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.wire.bytes.FrameAssembler;
-import dev.torc.cluster.wire.bytes.FrameQueue;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.wire.bytes.FrameAssembler;
+import dev.torc.cluster.network.wire.bytes.FrameQueue;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.Handshake;

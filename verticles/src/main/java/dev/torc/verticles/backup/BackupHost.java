@@ -1,9 +1,9 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.gossip.PolicyCodec;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.wire.gossip.PolicyCodec;
 import dev.torc.engine.BackupSteps;
 import dev.torc.engine.ChangeLog;
 import dev.torc.protocol.Bytes;

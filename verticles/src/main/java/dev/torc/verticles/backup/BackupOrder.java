@@ -1,8 +1,8 @@
 package dev.torc.verticles.backup;
 
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.cluster.restore.BackupRound;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotSet;
 import dev.torc.protocol.Bytes;
 import io.vertx.core.json.JsonObject;
 import java.util.BitSet;

@@ -1,14 +1,14 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.restore.BackupRound;
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.cluster.restore.FormerCluster;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.wire.gossip.PolicyCodec;
-import dev.torc.cluster.wire.gossip.TopologyCodec;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.network.wire.gossip.PolicyCodec;
+import dev.torc.cluster.network.wire.gossip.TopologyCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.network.wire.ChangeCodec;
 import dev.torc.cluster.restore.Coverage.Log;
 import dev.torc.cluster.restore.Replay;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.wire.ChangeCodec;
 import dev.torc.engine.SortedChanges;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.protocol.Bytes;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.Coverage.Dated;
 import dev.torc.cluster.restore.Coverage.Log;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.verticles.backup.ChangeArchive.Loss;
 import dev.torc.verticles.backup.ChangeArchive.Version;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.engine.ChangeLog;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.Bytes;

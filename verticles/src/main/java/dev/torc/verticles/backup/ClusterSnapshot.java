@@ -1,9 +1,9 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.BackupReader;
 import dev.torc.engine.BackupSteps;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.time.SystemClock;
 import java.io.DataInputStream;

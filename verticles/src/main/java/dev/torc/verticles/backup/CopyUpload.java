@@ -1,8 +1,8 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.restore.BackupRound.Step;
-import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.BackupSteps;
 import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.config.BackupSettings;

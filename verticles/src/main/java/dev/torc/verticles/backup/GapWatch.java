@@ -1,8 +1,8 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.time.Backoff;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Backoff;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,12 +1,12 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.engine.HeldWrites;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineConfig;

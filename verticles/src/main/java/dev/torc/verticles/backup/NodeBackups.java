@@ -1,8 +1,8 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.restore.BackupRound.Step;
-import dev.torc.cluster.time.Moment;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.backup.BackupOrder.Progress;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.time.Backoff;
+import dev.torc.cluster.data.time.Backoff;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.Fetched;
 import dev.torc.cluster.commit.execution.Lane;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.HexFormat;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.client;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.path.order.ReplyHold;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandMemory;

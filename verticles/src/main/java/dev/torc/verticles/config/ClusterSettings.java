@@ -1,7 +1,7 @@
 package dev.torc.verticles.config;
 
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.requirement.DefaultLevels;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.file.ConfigException;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.config;
 
-import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.gossip.Address;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.file.Settings;

@@ -2,9 +2,9 @@ package dev.torc.verticles.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValueType;
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.PolicyEntry;
-import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.PolicyEntry;
+import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;

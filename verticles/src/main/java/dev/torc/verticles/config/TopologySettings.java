@@ -1,6 +1,6 @@
 package dev.torc.verticles.config;
 
-import dev.torc.cluster.upkeep.ByteRate;
+import dev.torc.cluster.runtime.upkeep.ByteRate;
 import dev.torc.verticles.config.file.Settings;
 
 /**

@@ -1,13 +1,13 @@
 package dev.torc.verticles.console;
 
-import dev.torc.cluster.link.RoundTripTable;
-import dev.torc.cluster.link.RoundTripTable.Sample;
-import dev.torc.cluster.link.RoundTripTable.Site;
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.topology.Balance;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.topology.Balance;
+import dev.torc.cluster.network.link.RoundTripTable;
+import dev.torc.cluster.network.link.RoundTripTable.Sample;
+import dev.torc.cluster.network.link.RoundTripTable.Site;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.verticles.client.command.NodeState;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.console;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.table.CommandTable;

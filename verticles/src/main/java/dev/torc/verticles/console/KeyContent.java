@@ -1,6 +1,6 @@
 package dev.torc.verticles.console;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;

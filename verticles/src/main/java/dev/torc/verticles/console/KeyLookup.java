@@ -1,16 +1,16 @@
 package dev.torc.verticles.console;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
 import io.vertx.core.Context;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.console;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

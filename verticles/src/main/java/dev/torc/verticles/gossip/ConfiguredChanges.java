@@ -1,11 +1,11 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyRequest;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.TopologyRequest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserChange;
 import dev.torc.protocol.acl.UserTable;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.membership.Contact;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.GossipMessage;
+import dev.torc.cluster.membership.gossip.Contact;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.GossipMessage;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.security.ClusterKey;

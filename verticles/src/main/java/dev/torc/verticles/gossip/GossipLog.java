@@ -1,7 +1,7 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.membership.GossipEffect;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.gossip.GossipEffect;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.AcceptorState;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.AcceptorState;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.Member;
 import java.util.List;
 
 /**

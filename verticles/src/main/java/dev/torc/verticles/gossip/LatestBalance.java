@@ -1,10 +1,10 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.topology.Balance;
-import dev.torc.cluster.topology.Target;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.policy.ReplicaCounts;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.topology.Balance;
+import dev.torc.cluster.membership.topology.Target;
 import java.util.function.Supplier;
 
 /**

@@ -1,6 +1,6 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -31,7 +31,7 @@ public final class LinkReports {
     roundTripsMicros = micros;
   }
 
-  /** As {@link dev.torc.cluster.link.Remoteness}. */
+  /** As {@link dev.torc.cluster.network.link.Remoteness}. */
   public int remoteness() {
     return remoteness;
   }

@@ -1,6 +1,6 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.data.policy.Policy;
 import dev.torc.protocol.Bytes;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.ScanScope;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.StandInCodec;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.ScanScope;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.wire.StandInCodec;
 import dev.torc.protocol.Bytes;
 import java.util.function.BiConsumer;
 

@@ -1,13 +1,13 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.policy.PolicyEntry;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.topology.CouncilState;
-import dev.torc.cluster.topology.Progress;
-import dev.torc.cluster.topology.Tolerance;
-import dev.torc.cluster.topology.TopologyRequest;
+import dev.torc.cluster.data.policy.PolicyEntry;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.membership.topology.CouncilState;
+import dev.torc.cluster.membership.topology.Progress;
+import dev.torc.cluster.membership.topology.Tolerance;
+import dev.torc.cluster.membership.topology.TopologyRequest;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.security.ClusterKey;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.membership.Contact;
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.wire.gossip.GossipCodec;
-import dev.torc.cluster.wire.gossip.StateRequest;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.gossip.Contact;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.PeerCall;

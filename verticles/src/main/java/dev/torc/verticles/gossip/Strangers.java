@@ -1,6 +1,6 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.network.message.MemberState;
 import dev.torc.verticles.security.OwnMachine;
 import io.netty.util.NetUtil;
 import io.vertx.core.Vertx;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.gossip;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.topology.CouncilState;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.membership.topology.CouncilState;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;

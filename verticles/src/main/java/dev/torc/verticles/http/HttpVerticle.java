@@ -1,6 +1,6 @@
 package dev.torc.verticles.http;
 
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.protocol.acl.User;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Warnings;

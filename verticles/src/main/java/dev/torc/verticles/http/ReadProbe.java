@@ -1,11 +1,11 @@
 package dev.torc.verticles.http;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.ReadBound;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.network.message.Terms;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;

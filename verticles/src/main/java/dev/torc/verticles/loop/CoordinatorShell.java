@@ -2,21 +2,21 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.coordinator.Coordinator;
-import dev.torc.cluster.effect.Bundles;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.link.PeerEstimates;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.time.Pulse;
+import dev.torc.cluster.network.link.PeerEstimates;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.node.coordinator.Coordinator;
 import dev.torc.cluster.path.port.Requests;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.time.Pulse;
+import dev.torc.cluster.runtime.effect.Bundles;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.NodeClock;
@@ -256,13 +256,16 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     context.owner().setTimer(AFTER_FAULT_MILLIS, timer -> open.forEach(waiter -> waiter.answer(lost)));
   }
 
+  private void execute(Round<?> round) {
+    executor.run(round, fault -> LoopTurn.later(context, () -> onRound(round, fault)));
+  }
+
   private void perform(List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
         case Effect.Store store -> stores.add(store);
         case Effect.Reply reply -> waiting.end((int) reply.request(), reply.outcome());
-        case Effect.Execute execute ->
-          executor.run(execute.round(), fault -> LoopTurn.later(context, () -> onRound(execute.round(), fault)));
+        case Effect.Execute round -> execute((Round<?>) round);
         case Effect.Send send when send.to().equals(self) -> relay.send(number, send.message(), undelivered);
         case Effect.Answer answer when LoopRelay.isOfLoop(answer.origin()) ->
           relay.answer(answer.origin(), answer.message());

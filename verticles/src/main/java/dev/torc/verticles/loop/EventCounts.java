@@ -1,6 +1,6 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.verticles.time.SystemClock;
 import java.util.EnumMap;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.fitness.Saturation;
-import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.membership.fitness.Saturation;
+import dev.torc.cluster.network.message.Fitness;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Collections;

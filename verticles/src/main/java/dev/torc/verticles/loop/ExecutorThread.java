@@ -2,8 +2,8 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.config.memory.JavaMemory;
 import dev.torc.verticles.time.SystemClock;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.time.Pulse;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.time.Pulse;
+import dev.torc.cluster.network.message.PeerMessage;
 import java.util.function.Consumer;
 
 /**

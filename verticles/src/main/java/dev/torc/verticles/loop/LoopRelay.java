@@ -1,7 +1,7 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.Request;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongConsumer;

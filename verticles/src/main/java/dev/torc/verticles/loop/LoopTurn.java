@@ -1,9 +1,9 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.data.time.Pulse;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Loop;
-import dev.torc.cluster.time.Pulse;
 import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;

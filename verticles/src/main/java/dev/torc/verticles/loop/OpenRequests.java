@@ -1,7 +1,7 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Spent;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
 
 /** Receives the events of an event loop's links to other nodes, on that loop. */
 public interface PeerEvents {

@@ -1,7 +1,7 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 

@@ -1,8 +1,8 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintAnswer.Owed;
-import dev.torc.cluster.storage.HintAnswer.Tally;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
+import dev.torc.cluster.data.storage.HintAnswer.Tally;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;

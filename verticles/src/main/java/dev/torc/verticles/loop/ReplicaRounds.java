@@ -1,9 +1,9 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.antientropy.PairRound;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.repair.antientropy.PairRound;
 import dev.torc.verticles.time.SystemClock;
 import java.util.Collection;
 import java.util.Optional;

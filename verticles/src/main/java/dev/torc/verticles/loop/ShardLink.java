@@ -1,11 +1,11 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.storage.AnswerSizes;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.upkeep.StepQueues;
-import dev.torc.cluster.upkeep.WorkKind;
+import dev.torc.cluster.data.storage.AnswerSizes;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.runtime.upkeep.StepQueues;
+import dev.torc.cluster.runtime.upkeep.WorkKind;
 import dev.torc.engine.ReadBatch;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.StorageShard;

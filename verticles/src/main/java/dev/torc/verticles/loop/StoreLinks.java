@@ -1,16 +1,16 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.CountWithHashes;
-import dev.torc.cluster.storage.DiskStep;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.CountWithHashes;
+import dev.torc.cluster.data.storage.DiskStep;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.MigrationStep;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.TreeStep;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.engine.DiskWorker;
 import dev.torc.engine.LedgerWorker;
 import dev.torc.engine.RocksEngine;

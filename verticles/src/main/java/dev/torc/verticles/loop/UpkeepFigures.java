@@ -1,8 +1,8 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.fitness.AwaitedHints;
-import dev.torc.cluster.recovery.CatchUpState;
-import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.membership.fitness.AwaitedHints;
+import dev.torc.cluster.repair.recovery.CatchUpState;
 
 /** The progress of a node's background work, as its tasks last reported it. Any thread may read it. */
 public final class UpkeepFigures {

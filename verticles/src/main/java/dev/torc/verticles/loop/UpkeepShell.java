@@ -1,12 +1,12 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.BackgroundTicks;
-import dev.torc.cluster.upkeep.Upkeep;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.BackgroundTicks;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
+import dev.torc.cluster.runtime.upkeep.Upkeep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import io.vertx.core.Context;

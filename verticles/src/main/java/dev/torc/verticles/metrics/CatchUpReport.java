@@ -1,8 +1,8 @@
 package dev.torc.verticles.metrics;
 
-import dev.torc.cluster.recovery.CatchUpState;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.repair.recovery.CatchUpState;
 import dev.torc.verticles.loop.UpkeepFigures;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.metrics;
 
-import dev.torc.cluster.antientropy.PairRound;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.topology.Advice;
-import dev.torc.cluster.topology.Tolerance;
+import dev.torc.cluster.membership.topology.Advice;
+import dev.torc.cluster.membership.topology.Tolerance;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.repair.antientropy.PairRound;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.engine.EngineFigures;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.AclLog;

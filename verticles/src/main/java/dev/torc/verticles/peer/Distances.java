@@ -1,9 +1,9 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.link.PeerEstimates;
-import dev.torc.cluster.link.Remoteness;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.link.PeerEstimates;
+import dev.torc.cluster.network.link.Remoteness;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.LinkReports;
 import java.util.Comparator;

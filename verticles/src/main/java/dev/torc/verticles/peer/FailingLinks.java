@@ -1,7 +1,7 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.MemberDigest;
 import java.util.List;
 import java.util.TreeMap;
 

@@ -1,12 +1,12 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.link.LinkWatch;
-import dev.torc.cluster.link.PeerEstimates;
-import dev.torc.cluster.link.SendWindow;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.LinkSignal;
-import dev.torc.cluster.wire.bytes.FrameAssembler;
-import dev.torc.cluster.wire.bytes.FrameQueue;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.link.LinkWatch;
+import dev.torc.cluster.network.link.PeerEstimates;
+import dev.torc.cluster.network.link.SendWindow;
+import dev.torc.cluster.network.wire.LinkSignal;
+import dev.torc.cluster.network.wire.bytes.FrameAssembler;
+import dev.torc.cluster.network.wire.bytes.FrameQueue;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.PeerSettings;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.NodeMemory;

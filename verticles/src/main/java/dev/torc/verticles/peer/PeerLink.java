@@ -1,13 +1,13 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.link.LinkWatch;
-import dev.torc.cluster.link.PeerEstimates;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.time.Backoff;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.PeerCodec;
-import dev.torc.cluster.wire.PeerHello;
+import dev.torc.cluster.data.time.Backoff;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.link.LinkWatch;
+import dev.torc.cluster.network.link.PeerEstimates;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.wire.PeerCodec;
+import dev.torc.cluster.network.wire.PeerHello;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.admission.KeyDesk;
 import dev.torc.verticles.config.PeerSettings;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.wire.PeerCodec;
-import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.gossip.GossipCodec;
-import dev.torc.cluster.wire.gossip.JoinRequest;
-import dev.torc.cluster.wire.gossip.MemberClaim;
-import dev.torc.cluster.wire.gossip.StateRequest;
+import dev.torc.cluster.network.wire.PeerCodec;
+import dev.torc.cluster.network.wire.PeerHello;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.wire.gossip.JoinRequest;
+import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.loop.LoopTurn;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.security;
 
-import dev.torc.cluster.membership.KeyRenewal;
-import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberAccess.KeyState;
+import dev.torc.cluster.membership.gossip.KeyRenewal;
+import dev.torc.cluster.membership.gossip.KeySpread;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberAccess.KeyState;
 import dev.torc.verticles.time.SystemClock;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

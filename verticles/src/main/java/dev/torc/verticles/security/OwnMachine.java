@@ -1,6 +1,6 @@
 package dev.torc.verticles.security;
 
-import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.gossip.Address;
 import io.netty.util.NetUtil;
 import io.vertx.core.net.SocketAddress;
 import java.net.InetAddress;

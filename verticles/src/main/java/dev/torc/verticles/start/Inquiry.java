@@ -1,16 +1,16 @@
 package dev.torc.verticles.start;
 
-import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.gossip.Address;
 import dev.torc.cluster.membership.start.Answers;
 import dev.torc.cluster.membership.start.Answers.Answer;
 import dev.torc.cluster.membership.start.StartEffect;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.wire.gossip.GossipCodec;
-import dev.torc.cluster.wire.gossip.JoinRequest;
-import dev.torc.cluster.wire.gossip.MemberClaim;
-import dev.torc.cluster.wire.gossip.StateRequest;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.wire.gossip.JoinRequest;
+import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.AtOnce;
 import dev.torc.verticles.admission.KeySearch;

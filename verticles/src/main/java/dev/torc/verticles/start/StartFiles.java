@@ -1,15 +1,15 @@
 package dev.torc.verticles.start;
 
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.membership.start.Directory;
 import dev.torc.cluster.membership.start.Directory.Origin;
 import dev.torc.cluster.membership.start.StartEffect.Role;
-import dev.torc.cluster.message.GossipMessage.State;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.gossip.MemberClaim;
-import dev.torc.cluster.wire.gossip.PolicyCodec;
-import dev.torc.cluster.wire.gossip.TopologyCodec;
+import dev.torc.cluster.network.message.GossipMessage.State;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.PolicyCodec;
+import dev.torc.cluster.network.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DirectoryLock;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.time;
 
-import dev.torc.cluster.time.ConfirmedTime;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.ConfirmedTime;
+import dev.torc.cluster.data.time.Moment;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
 

@@ -1,6 +1,6 @@
 package dev.torc.verticles.time;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Instant;

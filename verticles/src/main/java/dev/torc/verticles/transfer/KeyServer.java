@@ -1,6 +1,6 @@
 package dev.torc.verticles.transfer;
 
-import dev.torc.cluster.time.Backoff;
+import dev.torc.cluster.data.time.Backoff;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;

@@ -2,9 +2,9 @@ package dev.torc.verticles.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
 import dev.torc.verticles.config.AccessSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.security.ClusterKey;

@@ -2,8 +2,8 @@ package dev.torc.verticles.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.protocol.Bytes;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package dev.torc.verticles.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.backup.StreamHead.SegmentId;
 import dev.torc.verticles.config.NodeConfig;

@@ -2,7 +2,7 @@ package dev.torc.verticles.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.verticles.NodeLife;
 import dev.torc.verticles.OneNode;

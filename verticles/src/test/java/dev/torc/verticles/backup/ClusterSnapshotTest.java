@@ -3,7 +3,7 @@ package dev.torc.verticles.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.verticles.admission.Nodes;
 import dev.torc.verticles.transfer.Answers;
 import java.nio.file.Path;

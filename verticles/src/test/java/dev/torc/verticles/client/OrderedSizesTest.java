@@ -2,7 +2,7 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.OneNode;
 import java.nio.file.Path;

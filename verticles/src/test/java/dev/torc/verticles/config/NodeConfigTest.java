@@ -3,7 +3,7 @@ package dev.torc.verticles.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.requirement.DefaultLevels;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;

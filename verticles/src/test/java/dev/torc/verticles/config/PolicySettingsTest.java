@@ -3,7 +3,7 @@ package dev.torc.verticles.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.data.policy.Policy;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;

@@ -3,11 +3,11 @@ package dev.torc.verticles.console;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Holders;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.ring.Holders;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;

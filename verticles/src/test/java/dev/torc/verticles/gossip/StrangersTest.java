@@ -2,11 +2,11 @@ package dev.torc.verticles.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
 import dev.torc.cluster.membership.detection.HealthReport;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.verticles.security.ClusterKey;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.SocketAddress;

@@ -2,14 +2,14 @@ package dev.torc.verticles.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyExamples;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.TopologyExamples;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserTable;
 import java.util.List;

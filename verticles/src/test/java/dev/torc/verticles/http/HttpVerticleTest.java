@@ -3,7 +3,7 @@ package dev.torc.verticles.http;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.verticles.OneNode;
 import java.io.IOException;
 import java.net.InetAddress;

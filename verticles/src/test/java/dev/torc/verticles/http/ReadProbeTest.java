@@ -2,11 +2,11 @@ package dev.torc.verticles.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.protocol.command.option.Level;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;

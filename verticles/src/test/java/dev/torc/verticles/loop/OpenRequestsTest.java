@@ -2,7 +2,7 @@ package dev.torc.verticles.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.path.port.CommandScope;
 import java.util.ArrayList;
 import java.util.List;

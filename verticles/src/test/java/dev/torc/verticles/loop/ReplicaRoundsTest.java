@@ -2,10 +2,10 @@ package dev.torc.verticles.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.antientropy.PairRound;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.repair.antientropy.PairRound;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

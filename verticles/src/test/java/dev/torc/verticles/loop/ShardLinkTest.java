@@ -2,10 +2,10 @@ package dev.torc.verticles.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.config.Boot;

@@ -2,11 +2,11 @@ package dev.torc.verticles.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.antientropy.PairRound;
-import dev.torc.cluster.effect.Effect.Event;
-import dev.torc.cluster.recovery.CatchUpState;
-import dev.torc.cluster.storage.HintAnswer.Owed;
-import dev.torc.cluster.storage.HintAnswer.Tally;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
+import dev.torc.cluster.data.storage.HintAnswer.Tally;
+import dev.torc.cluster.repair.antientropy.PairRound;
+import dev.torc.cluster.repair.recovery.CatchUpState;
+import dev.torc.cluster.runtime.effect.Effect.Event;
 import dev.torc.verticles.StateFixture;
 import dev.torc.verticles.time.SystemClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;

@@ -2,8 +2,8 @@ package dev.torc.verticles.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.MemberDigest;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;

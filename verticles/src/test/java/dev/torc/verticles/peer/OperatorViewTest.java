@@ -2,8 +2,8 @@ package dev.torc.verticles.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.wire.PeerHello;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.wire.PeerHello;
 import dev.torc.verticles.admission.Nodes;
 import java.nio.file.Path;
 import java.util.List;

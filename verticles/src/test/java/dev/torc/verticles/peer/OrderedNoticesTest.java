@@ -2,7 +2,7 @@ package dev.torc.verticles.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.loop.ByteBudget;

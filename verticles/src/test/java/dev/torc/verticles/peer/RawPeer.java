@@ -1,13 +1,13 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.LinkSignal;
-import dev.torc.cluster.wire.PeerCodec;
-import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.bytes.FrameAssembler;
-import dev.torc.cluster.wire.bytes.FrameQueue;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.wire.LinkSignal;
+import dev.torc.cluster.network.wire.PeerCodec;
+import dev.torc.cluster.network.wire.PeerHello;
+import dev.torc.cluster.network.wire.bytes.FrameAssembler;
+import dev.torc.cluster.network.wire.bytes.FrameQueue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.network.wire.gossip.JoinRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.security.Handshake.Callee;
 import dev.torc.verticles.security.Handshake.Caller;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.start;
 
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.wire.bytes.FrameQueue;
-import dev.torc.cluster.wire.gossip.GossipCodec;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.bytes.FrameQueue;
+import dev.torc.cluster.network.wire.gossip.GossipCodec;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;

@@ -1,14 +1,14 @@
 package dev.torc.cluster.commit.decision;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.LedgerState;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.upkeep.BackgroundTask;
-import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.LedgerState;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.runtime.upkeep.BackgroundTask;
+import dev.torc.cluster.runtime.upkeep.TaskContext;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

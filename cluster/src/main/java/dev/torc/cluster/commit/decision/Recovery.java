@@ -1,16 +1,16 @@
 package dev.torc.cluster.commit.decision;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Proposal;
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.Proposal;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.runtime.effect.Effect;
+import dev.torc.cluster.runtime.upkeep.TaskContext;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.ElementWrite;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.protocol.Bytes;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.protocol.command.option.Glob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

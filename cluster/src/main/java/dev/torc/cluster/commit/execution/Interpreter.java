@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.Spool;
+import dev.torc.cluster.data.batch.Spool;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.protocol.Bytes;

@@ -1,15 +1,15 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.AnswerSizes;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.storage.element.Survey;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.AnswerSizes;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.storage.element.Survey;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;

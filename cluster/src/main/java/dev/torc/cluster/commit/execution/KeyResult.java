@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 
 /**
  * What some requests have done to one key.

@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
 import java.util.Collection;

@@ -1,16 +1,16 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.storage.element.Survey;
-import dev.torc.cluster.version.CollectionState;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.ElementWrite;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.storage.element.Survey;
+import dev.torc.cluster.data.version.CollectionState;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.ElementWrite;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Outlines;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Glob;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Element;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Element;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SortPosition;

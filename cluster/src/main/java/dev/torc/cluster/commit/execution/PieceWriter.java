@@ -1,15 +1,15 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.HashedKeys;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.batch.Piece;
-import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.PreferenceList;
-import dev.torc.cluster.ring.SplitMix64;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.cluster.data.batch.HashedKeys;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.batch.Piece;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.PreferenceList;
+import dev.torc.cluster.data.ring.SplitMix64;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.Spool;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.batch.Spool;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.SegmentedValues;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.SegmentedValues;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.OpenString;

@@ -1,15 +1,16 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.Piece;
-import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.batch.Spool;
-import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.batch.Piece;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.batch.Spool;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
  *
  * @param <J> identifies a request
  */
-public final class Round<J> {
+public final class Round<J> implements Effect.Execute {
   /** After so many bytes of writes and replies, the other requests are left to the next round. */
   private static final long ENOUGH_BYTES = 1 << 20;
 

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.batch.Spool;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.cluster.data.batch.Spool;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayList;

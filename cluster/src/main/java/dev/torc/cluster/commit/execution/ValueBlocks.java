@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Dot;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Payload;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.execution;
 
-import dev.torc.cluster.key.Murmur3;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Element;
+import dev.torc.cluster.data.key.Murmur3;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Element;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.Bytes;

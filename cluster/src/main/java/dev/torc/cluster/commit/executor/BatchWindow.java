@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.List;
 
 /**

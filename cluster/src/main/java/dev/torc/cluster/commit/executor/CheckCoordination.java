@@ -1,15 +1,15 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.commit.execution.KeyResult;
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplicaOrder;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.quorum.operation.Coordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplicaOrder;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
 import java.util.ArrayList;
 
 /**

@@ -1,9 +1,9 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.quorum.operation.EventContext;
 
 /**
  * Chooses the time at which a restore takes all changes of a batch, and passes it on to later requests.

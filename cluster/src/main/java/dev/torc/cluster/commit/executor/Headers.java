@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.executor;
 
-import static dev.torc.cluster.batch.BatchHeader.LEAST_PATIENCE_MILLIS;
+import static dev.torc.cluster.data.batch.BatchHeader.LEAST_PATIENCE_MILLIS;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.time.ByteTime;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.List;
 
 /**

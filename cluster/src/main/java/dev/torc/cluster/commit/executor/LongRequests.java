@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.CopyCache;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.Spool;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.ByteTime;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Piece;
-import dev.torc.cluster.batch.Spool;
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.Piece;
+import dev.torc.cluster.data.batch.Spool;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.network.wire.BatchCodec;
+import dev.torc.cluster.quorum.operation.Coordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
 import dev.torc.protocol.Bytes;
 import java.util.Iterator;
 import java.util.List;

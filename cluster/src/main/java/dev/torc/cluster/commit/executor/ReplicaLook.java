@@ -1,12 +1,12 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplicaOrder;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.quorum.operation.Coordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplicaOrder;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;

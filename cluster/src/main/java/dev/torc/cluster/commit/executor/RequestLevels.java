@@ -1,14 +1,14 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.commit.execution.PieceWriter;
 import dev.torc.cluster.commit.level.CommitLevel;
 import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.commit.level.LevelCheck;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

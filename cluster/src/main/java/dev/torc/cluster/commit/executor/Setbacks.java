@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import java.util.List;
 import java.util.stream.Stream;
 

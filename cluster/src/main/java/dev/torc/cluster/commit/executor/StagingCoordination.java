@@ -1,13 +1,13 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.ByteTime;
+import dev.torc.cluster.quorum.operation.Coordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.Deque;

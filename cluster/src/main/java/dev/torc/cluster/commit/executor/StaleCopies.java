@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Moment;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.link.Remoteness;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.link.Remoteness;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.commit.executor;
 
-import dev.torc.cluster.batch.Conflict;
-import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.batch.Conflict;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.Conflict;
-import dev.torc.cluster.batch.HashedKeys;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.Conflict;
+import dev.torc.cluster.data.batch.HashedKeys;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.time.Moment;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

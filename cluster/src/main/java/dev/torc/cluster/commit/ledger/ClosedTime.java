@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.time.Moment;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,16 +1,16 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.table.LongTable;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.table.LongTable;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;

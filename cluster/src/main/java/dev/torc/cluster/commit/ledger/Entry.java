@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Proposal;
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.Proposal;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.network.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.time.Moment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

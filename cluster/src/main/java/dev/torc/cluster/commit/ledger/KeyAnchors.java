@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Moment;
 
 /**
  * The anchor of the batch that has locked each key last. A vote against a batch names it, so requests that share keys

@@ -1,16 +1,16 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.HashedKeys;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.CountWithHashes;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.HashedKeys;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.CountWithHashes;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.BitSet;

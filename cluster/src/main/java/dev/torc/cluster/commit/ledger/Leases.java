@@ -1,12 +1,12 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.Bid;
-import dev.torc.cluster.batch.Conflict;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.Bid;
+import dev.torc.cluster.data.batch.Conflict;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.time.Moment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreAnswer;
 
 /** The answers that several parts of a ledger give. */
 final class LedgerAnswers {

@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.disk.Disk;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.data.disk.Disk;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +55,7 @@ public interface LedgerStore {
 
   Wholeness wholeness(int slot);
 
-  /** As {@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}. */
+  /** As {@link dev.torc.cluster.data.storage.slot.SlotStates#awaitsSalvage}. */
   default boolean awaitsSalvage(int slot) {
     return false;
   }

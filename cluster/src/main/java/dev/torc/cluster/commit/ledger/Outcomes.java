@@ -3,12 +3,12 @@ package dev.torc.cluster.commit.ledger;
 import static dev.torc.cluster.commit.ledger.LedgerAnswers.CONFIRMED;
 import static dev.torc.cluster.commit.ledger.LedgerAnswers.busy;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
 import java.util.function.Function;
 
 /**

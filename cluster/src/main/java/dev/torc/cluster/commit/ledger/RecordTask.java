@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

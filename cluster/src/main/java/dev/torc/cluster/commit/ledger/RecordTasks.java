@@ -1,9 +1,9 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.batch.HashedKeys;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.cluster.data.batch.HashedKeys;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.commit.level;
 
-import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.data.ring.Ring;
 import dev.torc.protocol.command.option.Level;
 import java.util.stream.Stream;
 

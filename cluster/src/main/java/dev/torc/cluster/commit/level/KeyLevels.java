@@ -1,16 +1,16 @@
 package dev.torc.cluster.commit.level;
 
-import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.Refusals;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.requirement.Requirement;
-import dev.torc.cluster.requirement.Requirements;
-import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.network.message.Terms;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.Refusals;
+import dev.torc.cluster.quorum.requirement.Requirement;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.protocol.command.option.Level;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.torc.cluster.commit.level;
 
-import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.Quorum;
-import dev.torc.cluster.coordination.operation.Refusals;
-import dev.torc.cluster.coordination.operation.ReplicaOrder;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.PreferenceList;
-import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.PreferenceList;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.Quorum;
+import dev.torc.cluster.quorum.operation.Refusals;
+import dev.torc.cluster.quorum.operation.ReplicaOrder;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

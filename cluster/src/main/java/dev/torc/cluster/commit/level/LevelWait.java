@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.level;
 
-import dev.torc.cluster.coordination.operation.CompositeCoordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.quorum.operation.CompositeCoordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;

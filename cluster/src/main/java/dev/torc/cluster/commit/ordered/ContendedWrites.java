@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.batch.Place;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.quorum.operation.EventContext;
 import dev.torc.protocol.command.option.Level;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

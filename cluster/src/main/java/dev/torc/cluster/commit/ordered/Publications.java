@@ -1,7 +1,7 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.version.Publication;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.version.Publication;
+import dev.torc.cluster.data.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 

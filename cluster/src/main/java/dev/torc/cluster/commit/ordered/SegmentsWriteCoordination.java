@@ -1,14 +1,14 @@
 package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.commit.executor.Executor;
-import dev.torc.cluster.coordination.operation.CompositeCoordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.SegmentedValues;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.SegmentedValues;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.quorum.operation.CompositeCoordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
 import java.util.Optional;
 
 /**

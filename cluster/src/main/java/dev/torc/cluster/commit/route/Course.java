@@ -1,10 +1,10 @@
 package dev.torc.cluster.commit.route;
 
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Steering;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Steering;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.commit.route;
 
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.quorum.operation.Coordination;
+import dev.torc.cluster.quorum.operation.EventContext;
+import dev.torc.cluster.quorum.operation.ReplyTarget;
+import dev.torc.cluster.runtime.effect.Effect;
 
 /**
  * Passes a request to the holder of its anchor, for a client's node that cannot reach the holder. This node chooses

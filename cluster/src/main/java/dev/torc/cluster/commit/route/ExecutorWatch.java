@@ -1,11 +1,11 @@
 package dev.torc.cluster.commit.route;
 
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.time.ByteTime;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.quorum.operation.Coordination;
+import dev.torc.cluster.quorum.operation.EventContext;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.time.ConfirmedTime;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.time.ConfirmedTime;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.MemberDigest;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.message.Suspicion;
-import dev.torc.cluster.ring.IdTable;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.IdTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.MemberDigest;
+import dev.torc.cluster.network.message.Suspicion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

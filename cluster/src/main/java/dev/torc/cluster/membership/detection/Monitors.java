@@ -1,7 +1,7 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SplitMix64;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SplitMix64;
 import java.util.List;
 import java.util.TreeMap;
 

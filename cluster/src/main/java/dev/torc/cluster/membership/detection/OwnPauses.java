@@ -1,6 +1,6 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.time.Moment;
 
 /**
  * This node's own pauses: a long garbage collection, a stopped process, a suspended machine. During a pause a node

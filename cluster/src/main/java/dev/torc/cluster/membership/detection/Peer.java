@@ -1,7 +1,7 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.MemberDigest;
 
 /** What a {@link Detector} holds of one peer. */
 final class Peer {

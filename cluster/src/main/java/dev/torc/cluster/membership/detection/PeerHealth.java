@@ -1,6 +1,6 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.torc.cluster.membership.detection;
 
-import dev.torc.cluster.message.Suspicion;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Suspicion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,15 +1,15 @@
 package dev.torc.cluster.membership.start;
 
-import dev.torc.cluster.disk.DiskReport;
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.membership.Founding;
-import dev.torc.cluster.message.GossipMessage.State;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.policy.PolicyEntry;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.data.disk.DiskReport;
+import dev.torc.cluster.data.policy.PolicyEntry;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.gossip.Founding;
+import dev.torc.cluster.network.message.GossipMessage.State;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

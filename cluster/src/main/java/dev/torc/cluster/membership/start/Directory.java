@@ -1,12 +1,12 @@
 package dev.torc.cluster.membership.start;
 
-import dev.torc.cluster.copies.DirectoryLabel;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.copies.DirectoryLabel;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
+import dev.torc.cluster.network.wire.gossip.MemberClaim;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.membership.start;
 
-import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.gossip.Address;
 import dev.torc.cluster.membership.start.Answers.Answer;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.network.message.Member;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

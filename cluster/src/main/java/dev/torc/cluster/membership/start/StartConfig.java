@@ -1,8 +1,8 @@
 package dev.torc.cluster.membership.start;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.message.Member;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,13 +1,13 @@
 package dev.torc.cluster.membership.start;
 
-import dev.torc.cluster.copies.DiskVerdict;
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.GossipMessage.State;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.membership.copies.DiskVerdict;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.message.GossipMessage.State;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.wire.gossip.MemberClaim;
 import java.util.List;
 import java.util.Optional;
 

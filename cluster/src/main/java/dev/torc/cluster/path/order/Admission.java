@@ -1,8 +1,8 @@
 package dev.torc.cluster.path.order;
 
+import dev.torc.cluster.data.time.ByteTime;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Loop;
-import dev.torc.cluster.time.ByteTime;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Precedence;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;

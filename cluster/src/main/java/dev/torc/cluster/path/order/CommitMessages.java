@@ -1,11 +1,11 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.broadcast.Announcement;
-import dev.torc.cluster.broadcast.Message;
-import dev.torc.cluster.broadcast.Reception;
-import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.pubsub.broadcast.Announcement;
+import dev.torc.cluster.pubsub.broadcast.Message;
+import dev.torc.cluster.pubsub.broadcast.Reception;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.commands.keyspace.KeyLink;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.command.option.EventClasses;

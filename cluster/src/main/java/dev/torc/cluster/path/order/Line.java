@@ -1,11 +1,10 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.broadcast.Reception;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.network.message.Spent;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.CommandScope;
@@ -14,6 +13,7 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.RequestId;
+import dev.torc.cluster.pubsub.broadcast.Reception;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Loop;

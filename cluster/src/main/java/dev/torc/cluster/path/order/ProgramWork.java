@@ -1,7 +1,7 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.ChosenLevels;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import java.util.BitSet;

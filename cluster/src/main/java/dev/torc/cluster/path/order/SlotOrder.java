@@ -1,7 +1,7 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.Bytes;

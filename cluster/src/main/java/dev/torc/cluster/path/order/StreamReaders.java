@@ -1,9 +1,9 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.EntryDelivery;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.collection.StreamId;

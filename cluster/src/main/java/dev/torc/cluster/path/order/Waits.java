@@ -1,7 +1,7 @@
 package dev.torc.cluster.path.order;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.KeyEvents;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.path.port;
 
-import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.network.message.Spent;
 import java.util.function.Consumer;
 
 /**

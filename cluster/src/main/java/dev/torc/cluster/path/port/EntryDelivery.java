@@ -1,6 +1,6 @@
 package dev.torc.cluster.path.port;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

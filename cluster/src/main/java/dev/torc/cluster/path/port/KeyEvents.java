@@ -1,10 +1,10 @@
 package dev.torc.cluster.path.port;
 
-import dev.torc.cluster.broadcast.Announcement;
-import dev.torc.cluster.broadcast.Reception;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.notification.ChangedKeys;
-import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.pubsub.broadcast.Announcement;
+import dev.torc.cluster.pubsub.broadcast.Reception;
+import dev.torc.cluster.pubsub.notification.ChangedKeys;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Lookups;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.path.port;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.version.SegmentedValues;
+import dev.torc.cluster.data.version.SegmentedValues;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.protocol.Bytes;
 
 /** What a node knows about the sizes of values. It bounds the reads that one command has open. */

@@ -1,10 +1,10 @@
 package dev.torc.cluster.path.port;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;

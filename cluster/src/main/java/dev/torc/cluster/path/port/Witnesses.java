@@ -1,6 +1,6 @@
 package dev.torc.cluster.path.port;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.protocol.Bytes;
 
 /** The other nodes, as far as they must know of the pops of this event loop. */

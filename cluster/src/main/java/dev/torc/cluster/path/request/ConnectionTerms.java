@@ -1,10 +1,10 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.ChosenLevels;
 import dev.torc.cluster.path.port.CommandMemory;
-import dev.torc.cluster.session.RecentWrites;
-import dev.torc.cluster.session.Session;
+import dev.torc.cluster.quorum.session.RecentWrites;
+import dev.torc.cluster.quorum.session.Session;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespVersion;

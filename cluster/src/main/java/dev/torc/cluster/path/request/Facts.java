@@ -1,6 +1,6 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Collections;

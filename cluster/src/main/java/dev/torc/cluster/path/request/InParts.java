@@ -1,7 +1,7 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.ReadSizes;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.SegmentedValues;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.record.ContextText;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.SegmentedValues;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.network.wire.record.ContextText;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.error.Errors;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.broadcast.Reception;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.pubsub.broadcast.Reception;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;

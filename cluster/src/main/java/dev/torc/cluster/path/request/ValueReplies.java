@@ -1,10 +1,10 @@
 package dev.torc.cluster.path.request;
 
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.path.port.Loop;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Optional;

@@ -2,12 +2,12 @@ package dev.torc.cluster.commit.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.version.CollectionState;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Outlines;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.version.CollectionState;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Outlines;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -2,8 +2,8 @@ package dev.torc.cluster.commit.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.batch.Work;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;

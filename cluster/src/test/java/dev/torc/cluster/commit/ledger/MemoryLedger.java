@@ -1,16 +1,16 @@
 package dev.torc.cluster.commit.ledger;
 
-import dev.torc.cluster.disk.Disk;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.cluster.time.HybridClock;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.disk.Disk;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.Wholeness;
+import dev.torc.cluster.data.time.HybridClock;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.torc.cluster.commit.ordered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.version.Publication;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.version.Publication;
+import dev.torc.cluster.data.version.StoredRecord;
 import org.junit.jupiter.api.Test;
 
 class PublicationsTest {

@@ -2,10 +2,10 @@ package dev.torc.cluster.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.membership.detection.ClockWatch.Judgement;
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.network.message.MemberDigest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,9 +2,9 @@ package dev.torc.cluster.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.MemberDigest;
-import dev.torc.cluster.message.Suspicion;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.MemberDigest;
+import dev.torc.cluster.network.message.Suspicion;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;

@@ -2,7 +2,7 @@ package dev.torc.cluster.membership.detection;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -2,14 +2,14 @@ package dev.torc.cluster.path.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.message.ChosenLevels;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.time.Moment;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;

@@ -2,12 +2,12 @@ package dev.torc.cluster.path.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.path.Entrance;
 import dev.torc.cluster.path.order.Admission.Kind;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;

@@ -2,8 +2,8 @@ package dev.torc.cluster.path.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;

@@ -3,10 +3,10 @@ package dev.torc.cluster.path.request;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Optional;

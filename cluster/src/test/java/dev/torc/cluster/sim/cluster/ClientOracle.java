@@ -1,15 +1,15 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.history.KeyHistory;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.Violations;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
 import java.util.BitSet;
 import java.util.TreeMap;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.CommandScope;
-import dev.torc.cluster.session.SessionRules;
+import dev.torc.cluster.quorum.session.SessionRules;
 import dev.torc.cluster.sim.kernel.Invariant;
 import java.util.List;
 import java.util.Optional;

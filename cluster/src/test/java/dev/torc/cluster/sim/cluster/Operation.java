@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import java.util.BitSet;
 import java.util.function.Consumer;
 

@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;

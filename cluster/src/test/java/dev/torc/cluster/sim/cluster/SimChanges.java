@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.Change;
+import dev.torc.cluster.data.storage.ChangeRow;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.Change;
-import dev.torc.cluster.storage.ChangeRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

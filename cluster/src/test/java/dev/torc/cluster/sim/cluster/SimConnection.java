@@ -1,6 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.execution.ValueBlocks;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.Entrance;
 import dev.torc.cluster.path.KeyCommands;
@@ -23,9 +25,7 @@ import dev.torc.cluster.path.request.Identity;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.RequestId;
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.session.Session;
+import dev.torc.cluster.quorum.session.Session;
 import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.List;
 
 /** Counts what the requests of a run cost, without background work and pings. */

@@ -1,16 +1,16 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.fitness.AwaitedHints;
-import dev.torc.cluster.fitness.FitnessJudge;
-import dev.torc.cluster.fitness.PauseShare;
+import dev.torc.cluster.data.time.ConfirmedTime;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.membership.detection.ClockWatch;
 import dev.torc.cluster.membership.detection.OwnPauses;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Fitness.Trouble;
-import dev.torc.cluster.message.MemberDigest;
+import dev.torc.cluster.membership.fitness.AwaitedHints;
+import dev.torc.cluster.membership.fitness.FitnessJudge;
+import dev.torc.cluster.membership.fitness.PauseShare;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Fitness.Trouble;
+import dev.torc.cluster.network.message.MemberDigest;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.time.ConfirmedTime;
-import dev.torc.cluster.time.Moment;
 import java.util.List;
 
 /**

@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.EpochStep;
 import java.util.ArrayList;
 import java.util.List;
 

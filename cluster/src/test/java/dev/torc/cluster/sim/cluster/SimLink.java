@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.link.LinkWatch;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.network.link.LinkWatch;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.time.Moment;
 
 /**
  * The connection of one event loop to a peer that gossip reports as up. It carries the requests of that loop and their

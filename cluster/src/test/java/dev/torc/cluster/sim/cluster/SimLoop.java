@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.coordinator.Coordinator;
+import dev.torc.cluster.data.time.HybridClock;
+import dev.torc.cluster.data.time.Pulse;
+import dev.torc.cluster.node.coordinator.Coordinator;
 import dev.torc.cluster.path.order.Admission;
 import dev.torc.cluster.sim.kernel.KernelLoop;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.time.HybridClock;
-import dev.torc.cluster.time.Pulse;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 

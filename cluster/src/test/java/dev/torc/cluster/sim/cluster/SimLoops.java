@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.coordinator.Coordinator;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.node.coordinator.Coordinator;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.DiskStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.wire.PeerCodec;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.DiskStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.wire.PeerCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,35 +1,35 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.coordinator.Coordinator;
-import dev.torc.cluster.effect.Bundles;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.effect.SingleEffects;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.data.time.BackgroundTicks;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.time.HybridClock;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.TopologyChange;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.node.coordinator.Coordinator;
 import dev.torc.cluster.path.order.Admission;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.runtime.effect.Bundles;
+import dev.torc.cluster.runtime.effect.Effect;
+import dev.torc.cluster.runtime.effect.SingleEffects;
+import dev.torc.cluster.runtime.upkeep.Upkeep;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ProofState;
-import dev.torc.cluster.time.BackgroundTicks;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.time.HybridClock;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyChange;
-import dev.torc.cluster.upkeep.Upkeep;
-import dev.torc.cluster.version.Dot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -541,7 +541,7 @@ public final class SimNode {
 
   private void perform(SimLoop loop, Effect effect) {
     cluster.kernel().trace(() -> index + " "
-        + (effect instanceof Effect.Execute it ? "Execute[requests=" + it.round().all().size() + "]" : effect));
+        + (effect instanceof Round<?> it ? "Execute[requests=" + it.all().size() + "]" : effect));
     switch (effect) {
       case Effect.Send send when send.to().equals(id) ->
         SimNetwork.parts(send.message()).forEach(part -> relay(loop, part));
@@ -557,7 +557,7 @@ public final class SimNode {
         tasks.onEvent(announce.event());
       }
       case Effect.Begin begin -> begin(loop, begin);
-      case Effect.Execute execute -> onOtherThread(() -> run(loop, execute.round()));
+      case Effect.Execute round -> onOtherThread(() -> run(loop, (Round<?>) round));
     }
   }
 

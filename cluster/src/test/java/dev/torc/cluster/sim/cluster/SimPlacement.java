@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.fitness.Saturation;
-import dev.torc.cluster.link.Remoteness;
-import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.membership.fitness.Saturation;
+import dev.torc.cluster.network.link.Remoteness;
+import dev.torc.cluster.network.message.Fitness;
 import java.util.stream.IntStream;
 
 /** The part of a process's fitness that places executors. The real {@link Remoteness} and {@link Saturation} decide. */

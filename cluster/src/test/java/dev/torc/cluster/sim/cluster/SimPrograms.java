@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.execution.Interpreter;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramHost;

@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.protocol.Bytes;
 import java.util.IdentityHashMap;
 import java.util.List;

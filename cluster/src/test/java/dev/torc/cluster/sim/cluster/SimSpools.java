@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.Interpreter;
+import dev.torc.cluster.data.batch.Spool;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SpillFailed;
 import dev.torc.protocol.Bytes;

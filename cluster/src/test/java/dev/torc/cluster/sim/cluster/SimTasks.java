@@ -1,16 +1,16 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.batch.LedgerState;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.fitness.AwaitedHints;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.notification.KeyEvent;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.Expired;
-import dev.torc.cluster.storage.slot.ProofState;
-import dev.torc.cluster.topology.Progress;
-import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.data.batch.LedgerState;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.Expired;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.membership.fitness.AwaitedHints;
+import dev.torc.cluster.membership.topology.Progress;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
+import dev.torc.cluster.runtime.effect.Effect;
+import dev.torc.cluster.runtime.upkeep.BackgroundTask;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.function.Consumer;

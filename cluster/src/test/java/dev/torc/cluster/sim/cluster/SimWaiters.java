@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.notification.ChangedKeys;
-import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Precedence;
+import dev.torc.cluster.pubsub.notification.ChangedKeys;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.commands.run.KeyspaceEvent;
 import java.util.List;
 import java.util.function.Consumer;

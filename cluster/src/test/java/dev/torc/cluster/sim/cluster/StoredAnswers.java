@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

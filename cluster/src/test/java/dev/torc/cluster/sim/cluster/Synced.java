@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.Hint;
-import dev.torc.cluster.storage.MemoryHints;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.Hint;
+import dev.torc.cluster.data.storage.MemoryHints;
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.Map;
 import java.util.TreeMap;

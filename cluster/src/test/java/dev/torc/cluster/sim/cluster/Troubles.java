@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.ledger.LedgerStore;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.storage.ChangeRow;
-import dev.torc.cluster.storage.Hint;
-import dev.torc.cluster.storage.MemoryHints;
-import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.ChangeRow;
+import dev.torc.cluster.data.storage.Hint;
+import dev.torc.cluster.data.storage.MemoryHints;
+import dev.torc.cluster.data.version.StoredRecord;
 import java.util.BitSet;
 
 /** A write that the disk accepted but may still lose: a record, a row of the ledger or of changes, or a hint. */

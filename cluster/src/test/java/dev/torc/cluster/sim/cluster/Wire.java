@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.network.wire.bytes.FrameQueue;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.wire.bytes.FrameQueue;
 import java.util.ArrayDeque;
 import java.util.Queue;
 

@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.fault;
 
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.Fitness;
 import java.util.List;
 
 /** A fault, or an action of the operator. Nodes are named by their indexes, and {@code millis} is the duration. */

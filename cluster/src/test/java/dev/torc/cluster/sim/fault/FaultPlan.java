@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.fault;
 
-import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.Fitness;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserChange;
 import dev.torc.protocol.command.option.Level;

@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.fault;
 
-import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.membership.topology.TopologyChange;
+import dev.torc.cluster.network.message.Fitness;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.topology.TopologyChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

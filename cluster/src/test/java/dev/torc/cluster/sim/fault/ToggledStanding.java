@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.fault;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.topology.TopologyChange;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.membership.topology.TopologyChange;
 import java.util.ArrayList;
 import java.util.Optional;
 

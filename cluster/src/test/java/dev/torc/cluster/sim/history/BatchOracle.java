@@ -1,18 +1,18 @@
 package dev.torc.cluster.sim.history;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.batch.Piece;
-import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.commit.execution.Round;
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.batch.KeyPart;
+import dev.torc.cluster.data.batch.Piece;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.wire.BatchCodec;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.history;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.protocol.Bytes;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.sim.history;
 
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Violations;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.history;
 
-import dev.torc.cluster.version.Content;
+import dev.torc.cluster.data.version.Content;
 import dev.torc.protocol.Bytes;
 
 /**

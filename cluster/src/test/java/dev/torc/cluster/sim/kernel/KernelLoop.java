@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.kernel;
 
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Loop;
-import dev.torc.cluster.time.Moment;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;

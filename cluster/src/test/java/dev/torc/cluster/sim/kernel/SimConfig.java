@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.kernel;
 
-import dev.torc.cluster.antientropy.AntiEntropyConfig;
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.hint.HintLimits;
-import dev.torc.cluster.reaping.ReapingConfig;
-import dev.torc.cluster.version.SiblingLimits;
+import dev.torc.cluster.data.version.SiblingLimits;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.repair.antientropy.AntiEntropyConfig;
+import dev.torc.cluster.repair.hint.HintLimits;
+import dev.torc.cluster.repair.reaping.ReapingConfig;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 

@@ -1,15 +1,15 @@
 package dev.torc.cluster.sim.mutant;
 
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Counter;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.Tally;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Counter;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.Tally;
 import java.util.List;
 import java.util.function.Function;
 

@@ -1,17 +1,17 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.storage.LendStep;
+import dev.torc.cluster.data.storage.LoanStep;
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.LendStep;
-import dev.torc.cluster.storage.LoanStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
 import java.util.List;
 
 /** Nodes that break one rule of asking first, or of lending dots and actors. */

@@ -1,7 +1,8 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
 import dev.torc.cluster.sim.CollectionSimulation;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -15,7 +16,6 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.workload.CommandWorkload;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;

@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.ElementProof;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.ElementProof;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.version.Context;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.sim.mutant;
 
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.TreeAnswer;
+import dev.torc.cluster.data.storage.TreeStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.time.Moment;
 import java.util.List;
 
 /** Replicas that compare their trees in a wrong way. */

@@ -1,14 +1,14 @@
 package dev.torc.cluster.sim.mutant;
 
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.oneserver;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.commands.program.Program;

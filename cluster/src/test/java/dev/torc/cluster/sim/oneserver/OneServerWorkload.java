@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.oneserver;
 
 import dev.torc.cluster.check.Verdict;
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;

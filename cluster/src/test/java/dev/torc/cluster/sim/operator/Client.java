@@ -1,13 +1,13 @@
 package dev.torc.cluster.sim.operator;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.kernel.RandomStream;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

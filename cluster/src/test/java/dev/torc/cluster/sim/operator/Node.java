@@ -1,20 +1,20 @@
 package dev.torc.cluster.sim.operator;
 
-import dev.torc.cluster.disk.DiskReport;
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.membership.Contact;
-import dev.torc.cluster.membership.GossipConfig;
-import dev.torc.cluster.membership.GossipEffect;
-import dev.torc.cluster.membership.Gossiper;
+import dev.torc.cluster.data.disk.DiskReport;
+import dev.torc.cluster.data.policy.PolicyLayers;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
 import dev.torc.cluster.membership.detection.DetectionConfig;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.gossip.Contact;
+import dev.torc.cluster.membership.gossip.GossipConfig;
+import dev.torc.cluster.membership.gossip.GossipEffect;
+import dev.torc.cluster.membership.gossip.Gossiper;
 import dev.torc.cluster.membership.start.StartEffect.Role;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.message.GossipMessage.State;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyLayers;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.GossipMessage;
+import dev.torc.cluster.network.message.GossipMessage.State;
+import dev.torc.cluster.network.message.Member;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.operator;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.membership.topology.OperatorChange;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserChange;
 import java.util.ArrayList;

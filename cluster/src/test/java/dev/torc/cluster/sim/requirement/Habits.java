@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.requirement;
 
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.option.Level;

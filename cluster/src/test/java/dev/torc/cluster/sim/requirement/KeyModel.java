@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.requirement;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.protocol.Bytes;

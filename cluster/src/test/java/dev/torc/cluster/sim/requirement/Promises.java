@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.requirement;
 
-import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.data.ring.PreferenceList;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.StrongCommand;

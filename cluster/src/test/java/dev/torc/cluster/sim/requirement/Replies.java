@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.requirement;
 
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.data.version.SegmentedValues;
+import dev.torc.cluster.network.wire.record.ContextText;
 import dev.torc.cluster.sim.cluster.SimReply;
-import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.SegmentedValues;
-import dev.torc.cluster.wire.record.ContextText;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.table.CommandTable;

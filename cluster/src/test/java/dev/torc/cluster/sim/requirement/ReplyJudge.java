@@ -1,8 +1,10 @@
 package dev.torc.cluster.sim.requirement;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -12,8 +14,6 @@ import dev.torc.cluster.sim.cluster.SimRequests;
 import dev.torc.cluster.sim.cluster.SimWaiters;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.program.Program;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.requirement;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.session.Session;
-import dev.torc.cluster.session.SessionToken;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.quorum.session.Session;
+import dev.torc.cluster.quorum.session.SessionToken;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;

@@ -1,17 +1,17 @@
 package dev.torc.cluster.sim.restore;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.storage.Change;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.KeyCopies;
 import dev.torc.cluster.restore.Replay;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.cluster.SimChanges.Segment;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.Change;
-import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

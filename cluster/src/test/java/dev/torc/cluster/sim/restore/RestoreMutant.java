@@ -1,17 +1,17 @@
 package dev.torc.cluster.sim.restore;
 
-import dev.torc.cluster.batch.Batch;
 import dev.torc.cluster.commit.ledger.Ledger;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.Change;
+import dev.torc.cluster.data.time.Hlc;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.KeyCopies;
 import dev.torc.cluster.restore.Replay;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.Change;
-import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.version.StoredRecord;
 
 /** Each one lacks one rule of the restore to a moment. */
 public enum RestoreMutant {

@@ -1,10 +1,12 @@
 package dev.torc.cluster.sim.restore;
 
 import dev.torc.cluster.commit.ledger.Ledger;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.requirement.DefaultLevels;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.Change;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -18,8 +20,6 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.Change;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.EnumMap;

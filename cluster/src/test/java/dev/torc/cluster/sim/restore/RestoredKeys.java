@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.restore;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.migration.Decisions;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.repair.migration.Decisions;
 import dev.torc.cluster.restore.KeyCopies;
 import dev.torc.cluster.restore.RestoredRecords;
-import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,18 +2,18 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Context;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.network.message.Terms;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.ReapStep;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.ReapStep;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

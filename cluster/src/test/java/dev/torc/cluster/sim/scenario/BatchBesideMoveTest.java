@@ -2,16 +2,16 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.data.batch.Batch;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.topology.OperatorChange;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

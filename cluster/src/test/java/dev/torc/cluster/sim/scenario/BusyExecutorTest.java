@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.DiskStep;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.DiskStep;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;

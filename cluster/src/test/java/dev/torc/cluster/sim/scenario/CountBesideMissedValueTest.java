@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;

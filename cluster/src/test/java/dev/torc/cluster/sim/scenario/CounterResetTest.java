@@ -2,11 +2,11 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;

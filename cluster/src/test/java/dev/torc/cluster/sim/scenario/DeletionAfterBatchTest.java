@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.cluster.SimConnection;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

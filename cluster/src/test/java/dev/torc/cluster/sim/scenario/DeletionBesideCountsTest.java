@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.cluster.sim.cluster.SimConnection;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

@@ -1,15 +1,15 @@
 package dev.torc.cluster.sim.scenario;
 
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.copies.DiskVerdict;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.GossipMessage.State;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.MemberState;
-import dev.torc.cluster.reaping.ReapingConfig;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.membership.copies.DiskVerdict;
+import dev.torc.cluster.network.message.GossipMessage.State;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.MemberState;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.repair.reaping.ReapingConfig;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.BatchStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

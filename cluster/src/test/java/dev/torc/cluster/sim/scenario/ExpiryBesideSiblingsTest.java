@@ -2,10 +2,10 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimReply;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.regex.Pattern;

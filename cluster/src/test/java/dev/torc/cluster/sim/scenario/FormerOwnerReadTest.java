@@ -2,14 +2,14 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.membership.topology.OperatorChange;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.Optional;

@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.disk.Disk;
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.disk.Disk;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimDirectory.Snapshot;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.HintStep;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

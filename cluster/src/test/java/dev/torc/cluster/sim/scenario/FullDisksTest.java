@@ -2,9 +2,9 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.data.storage.BatchStep;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.restore.BackupHolds;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.protocol.command.option.Level;
@@ -44,7 +44,7 @@ class HeldVotesTest {
     test.call(test.connect(0).at(Level.STRONG), "RPUSH k 1 2 3 4 5 6 7 8 9 10 11 12");
     test.pass(1_000);
     test.cluster.nodes().forEach(node -> node.disk().ledger().holdVotes(BackupHolds.SHORT_MILLIS));
-    var runs = test.watch((node, effect) -> effect instanceof Effect.Execute it && it.round().lane().isAside());
+    var runs = test.watch((node, effect) -> effect instanceof Round<?> it && it.lane().isAside());
     var replies = test.pipe(test.connect(0).at(Level.STRONG), "LTRIM k 5 -1");
     test.pass(1_000);
     assertThat(replies).containsExactly("+OK");

@@ -2,16 +2,16 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Context;
 import dev.torc.cluster.environment.TestSize;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.ReadBound;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

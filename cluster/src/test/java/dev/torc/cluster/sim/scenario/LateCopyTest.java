@@ -2,11 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.reaping.ReapingConfig;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.repair.reaping.ReapingConfig;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -16,8 +18,6 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.mutant.StoreMutants;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

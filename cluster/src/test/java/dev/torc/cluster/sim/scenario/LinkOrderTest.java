@@ -2,12 +2,12 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.Threads;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;

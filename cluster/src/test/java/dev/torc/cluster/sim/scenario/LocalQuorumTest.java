@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.session.Session;
+import dev.torc.cluster.quorum.session.Session;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.protocol.command.option.Level;
 import org.junit.jupiter.api.Test;

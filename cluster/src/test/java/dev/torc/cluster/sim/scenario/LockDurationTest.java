@@ -2,18 +2,18 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.BatchHeader;
-import dev.torc.cluster.batch.Verdict;
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.effect.SingleEffects;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.runtime.effect.Effect;
+import dev.torc.cluster.runtime.effect.SingleEffects;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.topology.OperatorChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,18 +2,19 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.SlotStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
@@ -430,7 +431,7 @@ class LongRequestTest {
   }
 
   private static boolean isAside(Effect effect) {
-    return effect instanceof Effect.Execute it && it.round().lane().isAside();
+    return effect instanceof Round<?> it && it.lane().isAside();
   }
 
   private List<Request.Execute> watchSends() {

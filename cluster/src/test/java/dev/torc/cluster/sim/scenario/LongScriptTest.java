@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.data.storage.BatchStep;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +38,7 @@ class LongScriptTest {
     var script = test.send(nodes[1], SCRIPT);
     pieces.awaitOne();
     assertThat(test.sendAlone(nodes[2], "INCR {list}1200").reply()).isEqualTo(":1");
-    var again = test.hold((node, effect) -> effect instanceof Effect.Execute it && it.round().lane().isAside());
+    var again = test.hold((node, effect) -> effect instanceof Round<?> it && it.lane().isAside());
     pieces.release();
     again.awaitOne();
     again.release();

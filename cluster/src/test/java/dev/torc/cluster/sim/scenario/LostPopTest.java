@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.KeptReply;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.batch.KeptReply;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.path.port.Witnesses;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
-import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.stream.IntStream;

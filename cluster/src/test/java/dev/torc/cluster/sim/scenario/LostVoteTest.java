@@ -2,10 +2,10 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.HintStep;
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
 import org.junit.jupiter.api.Test;
 
 /**

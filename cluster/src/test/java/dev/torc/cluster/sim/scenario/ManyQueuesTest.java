@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.protocol.command.option.Level;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

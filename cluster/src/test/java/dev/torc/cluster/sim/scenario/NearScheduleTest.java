@@ -2,18 +2,18 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.Proposal;
-import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.commit.ledger.Ledger;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.effect.SingleEffects;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.batch.Proposal;
+import dev.torc.cluster.data.batch.Verdict;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
+import dev.torc.cluster.runtime.effect.SingleEffects;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,11 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -14,8 +16,6 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.mutant.RecoveryMutants;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

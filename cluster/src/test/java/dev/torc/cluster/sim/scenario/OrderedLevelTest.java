@@ -2,9 +2,9 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -1,14 +1,14 @@
 package dev.torc.cluster.sim.scenario;
 
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.DiskStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.DiskStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

@@ -2,12 +2,12 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.wire.record.CausalityCodec;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayList;

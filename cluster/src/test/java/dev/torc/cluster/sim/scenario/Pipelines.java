@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.requirement.DefaultLevels;
+import dev.torc.cluster.data.storage.DiskStep;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.DiskStep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;

@@ -2,10 +2,10 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Element;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.EpochStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Element;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreStep;
 import org.junit.jupiter.api.Test;
 
 class ReadBesideBatchTest {

@@ -2,12 +2,12 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.data.storage.BatchStep;
 import dev.torc.cluster.environment.TestSize;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNetwork;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Arrays;

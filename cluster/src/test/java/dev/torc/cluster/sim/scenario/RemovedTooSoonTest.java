@@ -2,8 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.DiskStep;
+import dev.torc.cluster.data.storage.ReapStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.network.message.Asked;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -12,11 +17,6 @@ import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.storage.DiskStep;
-import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.EnumSet;

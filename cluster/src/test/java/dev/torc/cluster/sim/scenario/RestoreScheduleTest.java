@@ -2,18 +2,18 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.commit.ledger.Ledger;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.batch.BatchHeader;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.restore.Archive;
 import dev.torc.cluster.sim.restore.RestoreMutant;
-import dev.torc.cluster.storage.BatchStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,10 +2,10 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.StoreStep;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;

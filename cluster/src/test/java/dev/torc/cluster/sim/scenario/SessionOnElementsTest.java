@@ -2,15 +2,15 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.session.Session;
-import dev.torc.cluster.session.SessionToken;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.quorum.session.Session;
+import dev.torc.cluster.quorum.session.SessionToken;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;

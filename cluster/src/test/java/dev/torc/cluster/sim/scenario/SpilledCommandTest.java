@@ -2,10 +2,10 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.data.storage.BatchStep;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -288,8 +288,8 @@ class SpilledCommandTest {
     begin(3, Large.HEXPIRE);
     test.cluster.delayRoundsAside(8_500);
     test.hold(BatchStep.Stage.class, Schedule.ANY);
-    var longRuns = test.watch((node, effect) -> effect instanceof Effect.Execute it
-        && it.round().lane().mostMillis() > test.timeoutMillis);
+    var longRuns = test.watch((node, effect) -> effect instanceof Round<?> it
+        && it.lane().mostMillis() > test.timeoutMillis);
     assertEndsInParts(Large.HEXPIRE, once(Large.HEXPIRE));
     assertThat(longRuns).as("it begins no run that cannot end").hasSize(1);
   }
@@ -340,7 +340,7 @@ class SpilledCommandTest {
         .forEach(loop -> loop.executor().allowForLongWork(longMillis, 3 * longMillis)));
     test.cluster.delayRoundsAside(test.timeoutMillis);
     var runs = test.watch((node, effect) -> {
-      long millis = effect instanceof Effect.Execute it ? it.round().lane().mostMillis() : 0;
+      long millis = effect instanceof Round<?> it ? it.lane().mostMillis() : 0;
       if (millis > test.timeoutMillis && millis < longMillis) {
         // The run leaves no time for the pieces.
         test.cluster.delayRoundsAside(millis - 5);

@@ -2,11 +2,11 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.wire.PeerCodec;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.wire.PeerCodec;
+import dev.torc.cluster.runtime.effect.Effect;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

@@ -2,16 +2,16 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.data.storage.LendStep;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.Seeds;
-import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.LendStep;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;

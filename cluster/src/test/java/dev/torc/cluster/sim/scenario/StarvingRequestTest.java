@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.data.storage.BatchStep;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 

@@ -2,10 +2,10 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Steering;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.Request;
+import dev.torc.cluster.network.message.Steering;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.MemoryReplicaStore;
+import dev.torc.cluster.data.storage.StoreAnswer;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimReply;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -2,13 +2,13 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Fitness.Trouble;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.storage.BatchAnswer;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Fitness.Trouble;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
-import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

@@ -1,12 +1,11 @@
 package dev.torc.cluster.sim.scenario;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.element.Summary;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Summary;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -16,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** WAIT counts a replica only if it holds the written elements. The version of their key does not show that. */
 class WaitOnElementsTest {

@@ -2,15 +2,15 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.data.version.SiblingLimits;
+import dev.torc.cluster.quorum.operation.CoordinatorConfig;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.cluster.Threads;
 import dev.torc.cluster.sim.cluster.Troubles;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.version.SiblingLimits;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

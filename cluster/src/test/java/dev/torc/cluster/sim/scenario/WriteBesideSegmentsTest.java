@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.storage.BatchStep;
 import dev.torc.cluster.sim.cluster.SimReply;
-import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;

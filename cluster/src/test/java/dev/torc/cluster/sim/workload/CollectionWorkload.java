@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Element;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
-import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.StoredRecord;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.TreeSet;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import java.util.List;
 

@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Causality;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.random.RandomGenerator;

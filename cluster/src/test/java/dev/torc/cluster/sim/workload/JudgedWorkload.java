@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import java.util.List;
 
 /** Clients with keys of their own, whose answers are compared with their writes after the run. */

@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.session.Session;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.quorum.session.Session;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimPrograms;

@@ -1,18 +1,18 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.SlotRange;
+import dev.torc.cluster.data.storage.StoreStep;
+import dev.torc.cluster.data.storage.slot.ScanPoint;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.RandomStream;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;

@@ -1,14 +1,14 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Element;
+import dev.torc.cluster.network.message.Asked;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.kernel.RandomStream;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Asked;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import dev.torc.cluster.sim.kernel.SimConfig;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Context;
 import dev.torc.cluster.sim.cluster.SimCluster;
-import dev.torc.cluster.version.Context;
 import java.util.List;
 import java.util.TreeMap;
 

@@ -1,8 +1,8 @@
 package dev.torc.cli.ring;
 
-import dev.torc.cluster.link.RoundTripTable;
-import dev.torc.cluster.link.RoundTripTable.Sample;
-import dev.torc.cluster.link.RoundTripTable.Site;
+import dev.torc.cluster.network.link.RoundTripTable;
+import dev.torc.cluster.network.link.RoundTripTable.Sample;
+import dev.torc.cluster.network.link.RoundTripTable.Site;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package dev.torc.losing.protocol;
 
-import dev.torc.losing.cluster.ring.KnowsAFeature;
+import dev.torc.losing.cluster.data.ring.KnowsAFeature;
 
 final class KnowsTheClusterAbove {
   KnowsAFeature above;

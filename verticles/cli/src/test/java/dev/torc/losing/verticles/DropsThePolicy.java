@@ -1,6 +1,6 @@
 package dev.torc.losing.verticles;
 
-import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.network.message.Terms;
 import dev.torc.protocol.command.option.Level;
 
 /** Its request has the ring's N, whatever the key's policy says. */

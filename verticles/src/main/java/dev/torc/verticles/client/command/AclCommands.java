@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.TopologyRequest;
 import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyRequest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.AclReplies;
 import dev.torc.protocol.acl.Passwords;

@@ -1,13 +1,13 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.PeerMessage.Notice;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.PeerMessage.Notice;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.order.StreamReaders;
 import dev.torc.cluster.path.port.EntryDelivery;
 import dev.torc.cluster.path.port.Precedence;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;

@@ -1,14 +1,14 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.PeerMessage.Notice;
-import dev.torc.cluster.notification.ChangeFeed;
-import dev.torc.cluster.notification.ChangeReport;
-import dev.torc.cluster.notification.ChangeWatch;
-import dev.torc.cluster.notification.ChangedKeys;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.message.PeerMessage.Notice;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.pubsub.notification.ChangeFeed;
+import dev.torc.cluster.pubsub.notification.ChangeReport;
+import dev.torc.cluster.pubsub.notification.ChangeWatch;
+import dev.torc.cluster.pubsub.notification.ChangedKeys;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

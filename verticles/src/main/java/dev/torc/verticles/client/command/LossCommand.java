@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.recovery.LossWatch;
-import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.repair.recovery.LossWatch;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.Scopes;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.sentinel.MasterChoice;
-import dev.torc.cluster.sentinel.Masters;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.sentinel.MasterChoice;
+import dev.torc.cluster.membership.sentinel.Masters;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.resp.QuotedWord;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.broadcast.Broadcast;
-import dev.torc.cluster.message.DatabaseSizes;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.membership.topology.Tolerance;
+import dev.torc.cluster.network.message.DatabaseSizes;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.requirement.Requirements;
-import dev.torc.cluster.topology.Tolerance;
+import dev.torc.cluster.pubsub.broadcast.Broadcast;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.backup.BackupHost;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.broadcast.Announcement;
-import dev.torc.cluster.broadcast.Message;
-import dev.torc.cluster.broadcast.Subscribers;
-import dev.torc.cluster.notification.KeyEvent;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.Expired;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.Expired;
+import dev.torc.cluster.pubsub.broadcast.Announcement;
+import dev.torc.cluster.pubsub.broadcast.Message;
+import dev.torc.cluster.pubsub.broadcast.Subscribers;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;

@@ -1,15 +1,15 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.broadcast.Announcement;
-import dev.torc.cluster.broadcast.Reception;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.notification.ChangedKeys;
-import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.Expired;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.path.port.EntryDelivery;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Precedence;
-import dev.torc.cluster.storage.Expired;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.pubsub.broadcast.Announcement;
+import dev.torc.cluster.pubsub.broadcast.Reception;
+import dev.torc.cluster.pubsub.notification.ChangedKeys;
+import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Lookups;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.broadcast.Message;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.pubsub.broadcast.Message;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.requirement.DefaultLevels;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.SlotSet;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.List;

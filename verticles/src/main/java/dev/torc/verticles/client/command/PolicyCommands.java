@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.data.policy.Policy;
+import dev.torc.cluster.data.policy.PolicyEntry;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.network.message.Outcome;
 import dev.torc.cluster.path.ReplicaCountGuard;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.policy.Policy;
-import dev.torc.cluster.policy.PolicyEntry;
-import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;

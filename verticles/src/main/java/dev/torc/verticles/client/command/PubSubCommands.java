@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.broadcast.Announcement;
-import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.requirement.Requirements;
+import dev.torc.cluster.pubsub.broadcast.Announcement;
+import dev.torc.cluster.pubsub.broadcast.Message;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.option.EventClasses;

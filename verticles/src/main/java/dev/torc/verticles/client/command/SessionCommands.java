@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.session.Session;
-import dev.torc.cluster.session.SessionToken;
+import dev.torc.cluster.quorum.session.Session;
+import dev.torc.cluster.quorum.session.SessionToken;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;

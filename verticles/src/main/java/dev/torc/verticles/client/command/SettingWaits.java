@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.policy.PolicyEntry;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.wire.gossip.PolicyCodec;
+import dev.torc.cluster.data.policy.PolicyEntry;
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.network.message.PeerMessage;
+import dev.torc.cluster.network.wire.gossip.PolicyCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;

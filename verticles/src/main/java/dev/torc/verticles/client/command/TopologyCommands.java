@@ -1,16 +1,16 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.fitness.StopCheck;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Placement;
-import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.Precautions;
-import dev.torc.cluster.topology.TopologyRequest;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Placement;
+import dev.torc.cluster.data.ring.Topology;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.membership.fitness.StopCheck;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.Precautions;
+import dev.torc.cluster.membership.topology.TopologyRequest;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;

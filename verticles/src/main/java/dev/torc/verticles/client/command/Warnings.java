@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.data.storage.slot.ProofState;
+import dev.torc.cluster.membership.gossip.KeySpread;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.NodeConfig;

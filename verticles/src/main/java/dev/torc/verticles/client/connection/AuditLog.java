@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.broadcast.Message;
-import dev.torc.cluster.broadcast.Subscribers;
+import dev.torc.cluster.pubsub.broadcast.Message;
+import dev.torc.cluster.pubsub.broadcast.Subscribers;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;

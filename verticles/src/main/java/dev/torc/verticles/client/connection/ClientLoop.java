@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.data.time.Hlc;
 import dev.torc.cluster.path.order.Admission;
-import dev.torc.cluster.time.Hlc;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.error.Errors;

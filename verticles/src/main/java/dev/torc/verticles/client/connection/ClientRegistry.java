@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.broadcast.Message;
+import dev.torc.cluster.pubsub.broadcast.Message;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.TransactionCommand;

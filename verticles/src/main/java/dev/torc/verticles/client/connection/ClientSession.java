@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.Identity;
 import dev.torc.protocol.Bytes;

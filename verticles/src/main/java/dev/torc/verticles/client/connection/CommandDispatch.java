@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.network.message.Spent;
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.Entrance;
 import dev.torc.cluster.path.order.Admission;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedScanScope;

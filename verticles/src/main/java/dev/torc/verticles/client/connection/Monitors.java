@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.broadcast.Message;
 import dev.torc.cluster.path.request.Identity;
+import dev.torc.cluster.pubsub.broadcast.Message;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.ShownCommand;
 import dev.torc.protocol.binary.ByteReader;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.broadcast.Message;
+import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.path.request.Identity;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.pubsub.broadcast.Message;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;

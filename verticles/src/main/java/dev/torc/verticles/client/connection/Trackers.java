@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.notification.ChangedKeys;
-import dev.torc.cluster.notification.TrackingTable;
 import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.cluster.pubsub.notification.ChangedKeys;
+import dev.torc.cluster.pubsub.notification.TrackingTable;
 import dev.torc.protocol.Bytes;
 import java.util.Collection;
 import java.util.LinkedHashSet;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.memory;
 
-import dev.torc.cluster.session.RecentWrites;
+import dev.torc.cluster.quorum.session.RecentWrites;
 import dev.torc.verticles.loop.ByteBudget;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

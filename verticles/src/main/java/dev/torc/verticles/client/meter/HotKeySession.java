@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.meter;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;

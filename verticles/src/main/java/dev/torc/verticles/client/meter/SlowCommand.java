@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.meter;
 
-import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.network.message.Spent;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.ShownCommand;
 import dev.torc.protocol.binary.ByteReader;

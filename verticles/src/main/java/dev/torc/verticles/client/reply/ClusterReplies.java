@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.SlotMap;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.cluster.membership.detection.PeerHealth;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.SlotMap;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.gossip.ClusterView;
@@ -39,7 +39,7 @@ public final class ClusterReplies {
   /**
    * The state comes first: node-redis 4 reads the lines by their number.
    *
-   * @param epoch of this node's {@link dev.torc.cluster.ring.ScanScope}
+   * @param epoch of this node's {@link dev.torc.cluster.data.ring.ScanScope}
    */
   public RespValue info(long epoch) {
     var current = view.get();

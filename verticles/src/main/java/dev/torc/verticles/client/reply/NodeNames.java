@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.message.Member;
 
 /** The id of a node for Redis clients, which expect 40 hex digits, and the address at which they reach it. */
 public final class NodeNames {

@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.reply;
 
 import dev.torc.cluster.commit.route.Routes;
-import dev.torc.cluster.membership.Address;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.requirement.Requirements;
-import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.membership.gossip.Address;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.command.error.ErrorCode;

@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.sentinel.MasterChoice;
-import dev.torc.cluster.sentinel.Masters;
-import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.time.Moment;
+import dev.torc.cluster.membership.sentinel.MasterChoice;
+import dev.torc.cluster.membership.sentinel.Masters;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.resp.RespValue;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.topology.Balance;
-import dev.torc.cluster.upkeep.ByteRate;
+import dev.torc.cluster.data.ring.Seat;
+import dev.torc.cluster.data.ring.TopologyMember;
+import dev.torc.cluster.membership.topology.Balance;
+import dev.torc.cluster.runtime.upkeep.ByteRate;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,19 +1,19 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.key.CodeKeys;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.CodeKeys;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.StoredRecord;
+import dev.torc.cluster.data.version.VersionVector;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.requirement.Requirements;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -204,7 +204,7 @@ final class FunctionCommands {
           + " bytes (client.max-bulk), not " + after.size()));
       return;
     }
-    var expected = dev.torc.cluster.version.Context.of(before);
+    var expected = dev.torc.cluster.data.version.Context.of(before);
     requests.request(new Request.Swap(RECORD, expected, Content.of(after), false, ChosenLevels.MAJORITY), outcome -> {
       if (!(outcome instanceof Outcome.Swapped swapped)) {
         reply.accept(OutcomeReplies.error(outcome));

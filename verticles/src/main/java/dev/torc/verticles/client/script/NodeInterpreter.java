@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.batch.Spool;
 import dev.torc.cluster.commit.execution.Interpreter;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.batch.Spool;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.path.order.CommitMessages;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.ProgramHost;

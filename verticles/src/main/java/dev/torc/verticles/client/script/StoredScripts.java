@@ -1,18 +1,18 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.key.CodeKeys;
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.data.key.CodeKeys;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.storage.element.Selected;
+import dev.torc.cluster.data.version.Content;
+import dev.torc.cluster.data.version.Sibling;
+import dev.torc.cluster.network.message.ChosenLevels;
+import dev.torc.cluster.network.message.Outcome;
+import dev.torc.cluster.network.message.Request;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.Facts;
 import dev.torc.cluster.path.request.InParts;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.requirement.Requirements;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.ProgramSteps;
 import dev.torc.cluster.path.order.Line;

@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.server;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
+import dev.torc.cluster.membership.gossip.KeySpread;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.path.order.BlockedClients;
-import dev.torc.cluster.requirement.DefaultLevels;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
+import dev.torc.cluster.runtime.effect.Effect;
 import dev.torc.engine.EngineFigures;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.resp.QuotedWord;

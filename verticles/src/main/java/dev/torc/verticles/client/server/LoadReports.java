@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.server;
 
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;

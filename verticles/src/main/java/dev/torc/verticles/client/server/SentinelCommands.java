@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.server;
 
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.ServerCommand.Sentinel.Question;

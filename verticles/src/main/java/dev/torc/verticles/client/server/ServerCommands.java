@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.server;
 
 import dev.torc.cluster.commit.ledger.KeyLocks;
-import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.data.key.Slot;
+import dev.torc.cluster.data.storage.BatchStep;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.error.ErrorCode;

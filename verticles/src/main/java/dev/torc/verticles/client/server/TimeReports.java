@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.server;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.network.message.Format;
+import dev.torc.cluster.network.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.binary.ByteReader;

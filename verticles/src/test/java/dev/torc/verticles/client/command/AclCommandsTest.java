@@ -2,7 +2,7 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.data.ring.Ring;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.resp.RespValue;

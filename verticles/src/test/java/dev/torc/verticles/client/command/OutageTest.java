@@ -2,13 +2,13 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.cluster.membership.detection.HealthReport;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.List;

@@ -2,11 +2,11 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.topology.TopologyExamples;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.TopologyMember.Standing;
+import dev.torc.cluster.membership.topology.OperatorChange;
+import dev.torc.cluster.membership.topology.TopologyExamples;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;

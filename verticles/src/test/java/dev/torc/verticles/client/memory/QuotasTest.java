@@ -2,9 +2,9 @@ package dev.torc.verticles.client.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.session.RecentWrites;
-import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.version.Dot;
+import dev.torc.cluster.quorum.session.RecentWrites;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.torc.verticles.client.meter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.network.message.Spent;
 import dev.torc.protocol.Bytes;
 import java.util.Collections;
 import java.util.List;

@@ -2,15 +2,15 @@ package dev.torc.verticles.client.reply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.ring.RingMember;
+import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.cluster.membership.detection.HealthReport;
 import dev.torc.cluster.membership.detection.PeerHealth;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.message.NodeLoad;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.network.message.Member;
+import dev.torc.cluster.network.message.NodeLoad;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.gossip.ClusterView;

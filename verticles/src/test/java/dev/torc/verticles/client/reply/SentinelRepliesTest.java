@@ -2,14 +2,14 @@ package dev.torc.verticles.client.reply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.policy.PolicyTable;
+import dev.torc.cluster.data.ring.NodeId;
+import dev.torc.cluster.data.ring.Ring;
+import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.membership.detection.HealthReport;
-import dev.torc.cluster.message.Member;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.sentinel.Masters;
-import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.topology.Balance;
+import dev.torc.cluster.membership.sentinel.Masters;
+import dev.torc.cluster.membership.topology.Balance;
+import dev.torc.cluster.network.message.Member;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.ServerCommand;

@@ -2,12 +2,12 @@ package dev.torc.verticles.client.script;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.requirement.DefaultLevels;
-import dev.torc.cluster.requirement.Requirements;
+import dev.torc.cluster.quorum.requirement.DefaultLevels;
+import dev.torc.cluster.quorum.requirement.Requirements;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.error.ErrorCode;

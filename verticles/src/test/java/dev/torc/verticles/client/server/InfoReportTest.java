@@ -3,10 +3,10 @@ package dev.torc.verticles.client.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import dev.torc.cluster.antientropy.PairRound;
-import dev.torc.cluster.recovery.CatchUpState;
-import dev.torc.cluster.storage.HintAnswer.Owed;
-import dev.torc.cluster.storage.HintAnswer.Tally;
+import dev.torc.cluster.data.storage.HintAnswer.Owed;
+import dev.torc.cluster.data.storage.HintAnswer.Tally;
+import dev.torc.cluster.repair.antientropy.PairRound;
+import dev.torc.cluster.repair.recovery.CatchUpState;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.StateFixture;
 import dev.torc.verticles.time.SystemClock;

@@ -10,7 +10,7 @@ import dev.torc.client.TorcConnection;
 import dev.torc.client.TorcException;
 import dev.torc.client.TorcOptions;
 import dev.torc.client.TorcReply;
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.DumpedStream;

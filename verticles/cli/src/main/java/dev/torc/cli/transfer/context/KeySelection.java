@@ -1,6 +1,6 @@
 package dev.torc.cli.transfer.context;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.resp.QuotedWord;

@@ -1,7 +1,7 @@
 package dev.torc.cli.transfer.load;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.data.key.Key;
+import dev.torc.cluster.data.key.Slot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -8,7 +8,7 @@ import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.cli.transfer.load.SourceLibraries;
 import dev.torc.cli.transfer.source.Checkpoint;
 import dev.torc.cli.transfer.source.LoggedCommand;
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;

@@ -3,7 +3,7 @@ package dev.torc.cli.transfer.source;
 import dev.torc.cli.local.Patience;
 import dev.torc.cli.transfer.context.ImportState;
 import dev.torc.cli.transfer.context.TransferReport;
-import dev.torc.cluster.time.Backoff;
+import dev.torc.cluster.data.time.Backoff;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyServer;

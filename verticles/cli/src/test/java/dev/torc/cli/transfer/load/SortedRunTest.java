@@ -2,7 +2,7 @@ package dev.torc.cli.transfer.load;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.data.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.rdb.DumpPayload.Content;

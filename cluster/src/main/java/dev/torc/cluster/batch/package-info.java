@@ -1,5 +1,0 @@
-/**
- * What the nodes exchange to commit ordered commands. An executor does the {@link dev.torc.cluster.batch.Work} of many
- * requests, and sends what they have read and written to the replicas as one {@link dev.torc.cluster.batch.Batch}.
- */
-package dev.torc.cluster.batch;

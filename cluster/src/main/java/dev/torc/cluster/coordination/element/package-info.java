@@ -1,7 +1,0 @@
-/**
- * Operations on the elements of collections, such as the fields of a hash. They consist of ordinary reads and writes.
- *
- * <p>
- * Read first: {@link dev.torc.cluster.coordination.element.ElementsCoordination}.
- */
-package dev.torc.cluster.coordination.element;

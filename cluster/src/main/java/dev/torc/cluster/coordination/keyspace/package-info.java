@@ -1,8 +1,0 @@
-/**
- * Operations on keys that the request does not name: scans, counts, and the deletion of all keys.
- *
- * <p>
- * Read first: {@link dev.torc.cluster.coordination.keyspace.ScanCoordination} and
- * {@link dev.torc.cluster.coordination.keyspace.StrongCountCoordination}.
- */
-package dev.torc.cluster.coordination.keyspace;

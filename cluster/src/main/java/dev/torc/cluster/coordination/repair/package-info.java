@@ -1,7 +1,0 @@
-/**
- * Makes the replicas of one key equal while requests wait, with all elements of a collection.
- *
- * <p>
- * Read first: {@link dev.torc.cluster.coordination.repair.RepairCoordination}.
- */
-package dev.torc.cluster.coordination.repair;

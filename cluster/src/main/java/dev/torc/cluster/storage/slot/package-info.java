@@ -1,8 +1,0 @@
-/**
- * What a store holds and answers about whole slots: whether they are complete, their trees of hashes, and the place of
- * a scan.
- *
- * <p>
- * Read first: {@link dev.torc.cluster.storage.slot.Wholeness}, {@link dev.torc.cluster.storage.slot.TreeNodes}.
- */
-package dev.torc.cluster.storage.slot;

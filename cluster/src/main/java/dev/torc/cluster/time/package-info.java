@@ -1,8 +1,0 @@
-/**
- * The time in the core. The core reads no clock: every event carries its {@link dev.torc.cluster.time.Moment}.
- *
- * <p>
- * {@link dev.torc.cluster.time.HybridClock} makes the timestamps of writes, and
- * {@link dev.torc.cluster.time.DeadlineQueue} holds deadlines.
- */
-package dev.torc.cluster.time;

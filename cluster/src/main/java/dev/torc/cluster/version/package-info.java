@@ -1,8 +1,0 @@
-/**
- * Dotted version vectors: what a replica holds of a key, and how the records of two replicas are merged.
- *
- * <p>
- * Start with {@link dev.torc.cluster.version.StoredRecord}, then read {@link dev.torc.cluster.version.VersionVector}
- * and {@link dev.torc.cluster.version.Causality}.
- */
-package dev.torc.cluster.version;

@@ -1,8 +1,0 @@
-/**
- * The binary form of the messages between nodes, with the storage steps and requests that they carry. All forms have a
- * version, and all reads check their bounds.
- *
- * <p>
- * Read first: {@link dev.torc.cluster.wire.PeerCodec}, {@link dev.torc.cluster.wire.StepCodec}.
- */
-package dev.torc.cluster.wire;

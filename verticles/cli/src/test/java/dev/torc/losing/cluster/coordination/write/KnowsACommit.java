@@ -1,7 +1,0 @@
-package dev.torc.losing.cluster.coordination.write;
-
-import dev.torc.losing.cluster.commit.level.OfACommit;
-
-public final class KnowsACommit {
-  OfACommit commit;
-}

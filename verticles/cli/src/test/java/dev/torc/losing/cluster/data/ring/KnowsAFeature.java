@@ -1,0 +1,7 @@
+package dev.torc.losing.cluster.data.ring;
+
+import dev.torc.losing.cluster.membership.gossip.KnowsAnotherFeature;
+
+public final class KnowsAFeature {
+  KnowsAnotherFeature feature;
+}

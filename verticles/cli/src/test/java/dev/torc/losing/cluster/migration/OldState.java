@@ -1,3 +1,0 @@
-package dev.torc.losing.cluster.migration;
-
-public final class OldState {}

@@ -1,0 +1,3 @@
+package dev.torc.losing.cluster.repair.migration;
+
+public final class OldState {}
