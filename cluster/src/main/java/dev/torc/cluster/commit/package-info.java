@@ -4,7 +4,7 @@
  * The reply waits for its {@code level}. If the executor is lost, the replicas reach the {@code decision} without it.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.data.storage.BatchStep}, which lists the messages. It and its answers are cases of the
- * sealed storage port, so Java requires them in that package.
+ * Read first: {@link dev.torc.cluster.data.storage.BatchStep}, which lists the messages. It and its answers are cases
+ * of the sealed storage port, so Java requires them in that package.
  */
 package dev.torc.cluster.commit;

@@ -3,6 +3,7 @@
  * this one.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.data.version.StoredRecord}, {@link dev.torc.cluster.data.storage.StoreStep}, {@link dev.torc.cluster.data.ring.Ring}.
+ * Read first: {@link dev.torc.cluster.data.version.StoredRecord}, {@link dev.torc.cluster.data.storage.StoreStep},
+ * {@link dev.torc.cluster.data.ring.Ring}.
  */
 package dev.torc.cluster.data;

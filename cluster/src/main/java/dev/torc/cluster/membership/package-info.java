@@ -3,6 +3,7 @@
  * state by gossip, and agree on each topology.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.membership.gossip.Gossiper}, {@link dev.torc.cluster.membership.topology.Agreement}.
+ * Read first: {@link dev.torc.cluster.membership.gossip.Gossiper},
+ * {@link dev.torc.cluster.membership.topology.Agreement}.
  */
 package dev.torc.cluster.membership;

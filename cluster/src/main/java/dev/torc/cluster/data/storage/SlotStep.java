@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 public sealed interface SlotStep extends StoreStep {
   /**
    * The answer while a damaged database may still contain data of the slot
-   * ({@link dev.torc.cluster.data.storage.slot.SlotStates#awaitsSalvage}). A replica that is catching up takes an answer for
-   * everything that this replica has. It would count as whole too early.
+   * ({@link dev.torc.cluster.data.storage.slot.SlotStates#awaitsSalvage}). A replica that is catching up takes an
+   * answer for everything that this replica has. It would count as whole too early.
    */
   StoreAnswer.Failed UNREAD = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "what the replica has of the slot is still being read from a damaged database");
@@ -89,8 +89,8 @@ public sealed interface SlotStep extends StoreStep {
   }
 
   /**
-   * Asks for the slots that {@linkplain dev.torc.cluster.data.storage.slot.SlotStates#needsProof need proof}. Answered with
-   * {@link SlotAnswer.Lost}.
+   * Asks for the slots that {@linkplain dev.torc.cluster.data.storage.slot.SlotStates#needsProof need proof}. Answered
+   * with {@link SlotAnswer.Lost}.
    */
   record ReportLoss() implements SlotStep {}
 

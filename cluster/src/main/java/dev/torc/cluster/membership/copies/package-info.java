@@ -3,7 +3,7 @@
  * bring deleted keys back, and it lacks what the node has acknowledged since.
  *
  * <p>
- * Start with {@link dev.torc.cluster.membership.copies.DiskVerdict}. {@link dev.torc.cluster.membership.copies.DiskWatch} gives the peers
- * what it needs.
+ * Start with {@link dev.torc.cluster.membership.copies.DiskVerdict}.
+ * {@link dev.torc.cluster.membership.copies.DiskWatch} gives the peers what it needs.
  */
 package dev.torc.cluster.membership.copies;

@@ -3,7 +3,7 @@
  * leader. The package {@code detection} decides which members are up.
  *
  * <p>
- * Start with {@link dev.torc.cluster.membership.gossip.Gossiper}, then read {@link dev.torc.cluster.membership.gossip.MemberTable}
- * and {@link dev.torc.cluster.membership.gossip.Founding}.
+ * Start with {@link dev.torc.cluster.membership.gossip.Gossiper}, then read
+ * {@link dev.torc.cluster.membership.gossip.MemberTable} and {@link dev.torc.cluster.membership.gossip.Founding}.
  */
 package dev.torc.cluster.membership.gossip;

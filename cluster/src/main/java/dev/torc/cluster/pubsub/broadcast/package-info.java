@@ -4,7 +4,7 @@
  * {@code cluster/design/messages.md}.
  *
  * <p>
- * Start with {@link dev.torc.cluster.pubsub.broadcast.Broadcast}, then {@link dev.torc.cluster.pubsub.broadcast.Inbox} and
- * {@link dev.torc.cluster.pubsub.broadcast.CommitOrder}.
+ * Start with {@link dev.torc.cluster.pubsub.broadcast.Broadcast}, then {@link dev.torc.cluster.pubsub.broadcast.Inbox}
+ * and {@link dev.torc.cluster.pubsub.broadcast.CommitOrder}.
  */
 package dev.torc.cluster.pubsub.broadcast;

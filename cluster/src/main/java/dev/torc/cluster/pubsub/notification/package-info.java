@@ -3,7 +3,8 @@
  * reports its writes. The first live replica of a key reports that the key has expired.
  *
  * <p>
- * Start with {@link dev.torc.cluster.pubsub.notification.KeyEvent}, {@link dev.torc.cluster.pubsub.notification.ExpiryWatch} and
+ * Start with {@link dev.torc.cluster.pubsub.notification.KeyEvent},
+ * {@link dev.torc.cluster.pubsub.notification.ExpiryWatch} and
  * {@link dev.torc.cluster.pubsub.notification.ChangeWatch}.
  */
 package dev.torc.cluster.pubsub.notification;

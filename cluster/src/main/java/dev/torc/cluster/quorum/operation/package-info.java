@@ -4,7 +4,7 @@
  * and not on each other.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.quorum.operation.Coordination},
- * {@link dev.torc.cluster.quorum.operation.Quorum}, {@link dev.torc.cluster.quorum.operation.ReplicaOrder}.
+ * Read first: {@link dev.torc.cluster.quorum.operation.Coordination}, {@link dev.torc.cluster.quorum.operation.Quorum},
+ * {@link dev.torc.cluster.quorum.operation.ReplicaOrder}.
  */
 package dev.torc.cluster.quorum.operation;

@@ -3,7 +3,7 @@
  * its owner or another replica has it on disk.
  *
  * <p>
- * Start with {@link dev.torc.cluster.repair.hint.HintedHandoff}. {@link dev.torc.cluster.repair.hint.Delivery} sends the hints of one
- * owner, and {@link dev.torc.cluster.repair.hint.Bounds} moves old ones to other replicas.
+ * Start with {@link dev.torc.cluster.repair.hint.HintedHandoff}. {@link dev.torc.cluster.repair.hint.Delivery} sends
+ * the hints of one owner, and {@link dev.torc.cluster.repair.hint.Bounds} moves old ones to other replicas.
  */
 package dev.torc.cluster.repair.hint;

@@ -4,6 +4,7 @@
  * records, and restores the strings that a wrong clock has ended. No request imports it.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.repair.migration.FormerState}, {@link dev.torc.cluster.repair.migration.Migration}.
+ * Read first: {@link dev.torc.cluster.repair.migration.FormerState},
+ * {@link dev.torc.cluster.repair.migration.Migration}.
  */
 package dev.torc.cluster.repair.migration;

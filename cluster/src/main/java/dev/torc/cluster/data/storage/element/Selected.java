@@ -39,8 +39,8 @@ public sealed interface Selected {
    * the pages of two replicas can be merged, up to where the first of them ends. Only those are left out that the
    * record of the key covers, because it says itself that they are deleted.
    *
-   * @param since only for a {@link dev.torc.cluster.data.storage.StoreStep.Look}, which otherwise lists the live elements.
-   *   If present, it lists those that were written or removed after this version
+   * @param since only for a {@link dev.torc.cluster.data.storage.StoreStep.Look}, which otherwise lists the live
+   *   elements. If present, it lists those that were written or removed after this version
    */
   record Page(ValueType type, int fromPlace, int limit, Optional<VersionVector> since) implements Selected {
     /** A store ends a page before the next element if its elements have more bytes. */

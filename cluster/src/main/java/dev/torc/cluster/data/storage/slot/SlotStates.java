@@ -28,15 +28,16 @@ public interface SlotStates {
   }
 
   /**
-   * The epoch of the slot's last {@link dev.torc.cluster.data.storage.SlotStep.Gain}; 0 if there was none. Only that of a
-   * new owner survives a restart.
+   * The epoch of the slot's last {@link dev.torc.cluster.data.storage.SlotStep.Gain}; 0 if there was none. Only that of
+   * a new owner survives a restart.
    */
   default long gainedIn(int slot) {
     return 0;
   }
 
   /**
-   * Whether the operator has accepted the slot's present loss ({@link dev.torc.cluster.data.storage.SlotStep.AcceptLoss}).
+   * Whether the operator has accepted the slot's present loss
+   * ({@link dev.torc.cluster.data.storage.SlotStep.AcceptLoss}).
    */
   default boolean isLossAccepted(int slot) {
     return false;

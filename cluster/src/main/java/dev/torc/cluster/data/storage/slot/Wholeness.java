@@ -10,8 +10,8 @@ package dev.torc.cluster.data.storage.slot;
  * A replica that was away for longer than other nodes keep hints for it is catching up, too. It still has every write
  * that it acknowledged itself. So other replicas can copy from it, and it needs fewer of them to be whole again.
  *
- * @param since the store's era ({@link dev.torc.cluster.data.storage.StepContext#era}) in which the loss happened; 0: the
- *   slot is whole
+ * @param since the store's era ({@link dev.torc.cluster.data.storage.StepContext#era}) in which the loss happened; 0:
+ *   the slot is whole
  * @param wasAway whether it lacks only writes that others acknowledged while it was away
  */
 public record Wholeness(long since, boolean isCatchingUp, boolean lacksPromises, boolean wasAway) {

@@ -3,6 +3,7 @@
  * a scan.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.data.storage.slot.Wholeness}, {@link dev.torc.cluster.data.storage.slot.TreeNodes}.
+ * Read first: {@link dev.torc.cluster.data.storage.slot.Wholeness},
+ * {@link dev.torc.cluster.data.storage.slot.TreeNodes}.
  */
 package dev.torc.cluster.data.storage.slot;
