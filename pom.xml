@@ -62,13 +62,16 @@
     <library.skip>false</library.skip>
 
     <!-- The one place for versions. -->
-    <vertx.version>5.2.3</vertx.version>
+    <vertx.version>5.2.5</vertx.version>
+    <jackson.version>3.3.1</jackson.version>
+    <!-- Vert.x and the API of the client use this line of Jackson. -->
+    <jackson2.version>2.23.1</jackson2.version>
     <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.14.0</rocksdb.version>
     <micrometer.version>1.18.1</micrometer.version>
     <aws.version>2.61.10</aws.version>
     <hash4j.version>0.32.0</hash4j.version>
-    <re2j.version>1.8</re2j.version>
+    <re2j.version>1.9</re2j.version>
     <uplot.version>1.6.30</uplot.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -117,8 +120,22 @@
         <scope>import</scope>
       </dependency>
       <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson2.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
         <groupId>io.vertx</groupId>
-        <artifactId>vertx-stack-depchain</artifactId>
+        <artifactId>vertx-dependencies</artifactId>
         <version>${vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
@@ -360,6 +377,8 @@
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
           <configuration>
+            <!-- Maven resolves the jars of tests even with -Dmaven.test.skip, so they are written then too. -->
+            <skip>false</skip>
             <archive>
               <manifestEntries>
                 <Implementation-Version>${project.version}</Implementation-Version>
@@ -584,6 +603,18 @@
       <properties>
         <beside.active>false</beside.active>
         <beside.skip>true</beside.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- -Dmaven.test.skip builds only the product, as deploy/torc does. -->
+      <id>without-tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+        </property>
+      </activation>
+      <properties>
+        <formatter.skip>true</formatter.skip>
       </properties>
     </profile>
     <profile>

@@ -20,6 +20,11 @@
       <artifactId>micrometer-core</artifactId>
     </dependency>
     <dependency>
+      <!-- Otherwise an application would get the older one of Vert.x beside the next two. -->
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-core</artifactId>
+    </dependency>
+    <dependency>
       <!-- For Codec.json. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>

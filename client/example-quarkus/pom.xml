@@ -8,7 +8,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
     <!-- Quarkus 3 runs on Vert.x 4, so it needs the shaded jars. -->
-    <quarkus.version>3.40.2.1</quarkus.version>
+    <quarkus.version>4.0.2.1</quarkus.version>
     <torc.version>0.7.0-SNAPSHOT</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
     <argLine>--enable-native-access=ALL-UNNAMED</argLine>
