@@ -23,8 +23,9 @@ import org.junit.jupiter.api.Test;
 /** The files, headings and classes that pages of the repository refer to exist. */
 class DocumentationLinksTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
-  private static final Set<String> NOT_OURS = Set.of("target", "data", "node_modules");
-  private static final Set<String> FETCHED = Set.of("compat-tests/servers", "compat-tests/redis-suite/source");
+  private static final Set<String> NOT_OURS = Set.of("target", "node_modules");
+  private static final Set<String> UNTRACKED = Set.of("data", "compat-tests/servers",
+      "compat-tests/redis-suite/source");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)|<img src=\"([^\"]+)\"");
   private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
   private static final Pattern PAGE_OF_THE_MANUAL = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
@@ -152,7 +153,7 @@ class DocumentationLinksTest {
       public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
         var name = directory.getFileName().toString();
         boolean isSkipped = !directory.equals(HOME) && (name.startsWith(".") || NOT_OURS.contains(name)
-            || FETCHED.stream().map(HOME::resolve).anyMatch(directory::equals));
+            || UNTRACKED.stream().map(HOME::resolve).anyMatch(directory::equals));
         return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
       }
 
