@@ -54,12 +54,12 @@ async function send(redis, commands) {
 }
 
 /** The connections of one place to one server. */
-class Place {
+class LocalClients {
   #open = new Map();
 
   /** `afterWrite` has the commands that follow each write. */
   static async connect(address, connections, afterWrite = []) {
-    const place = Object.assign(new Place(), { address, afterWrite });
+    const place = Object.assign(new LocalClients(), { address, afterWrite });
     await Promise.all(Array.from({ length: connections }, () => {
       const redis = connect(address);
       place.#open.set(redis, 0);
@@ -151,4 +151,4 @@ const warmUp = (tests, places, seconds) => Promise.all(
 const percentile = (millis, percent) =>
   [...millis].sort((a, b) => a - b)[Math.ceil(millis.length * percent / 100) - 1] ?? NaN;
 
-module.exports = { Place, percentile, runTest, warmUp };
+module.exports = { LocalClients, percentile, runTest, warmUp };

@@ -2,7 +2,7 @@
 'use strict';
 const fs = require('node:fs');
 const { barChart } = require('./chart');
-const { Place, percentile, runTest, warmUp } = require('./distance-load');
+const { LocalClients, percentile, runTest, warmUp } = require('./distance-load');
 const { Node, enterNamespace, preload, settle } = require('./faults');
 const { findClients } = require('./load');
 const { farHostOf, giveMachines, hostOf, setRoundTrips, startNetwork, triangle } = require('./network');
@@ -34,7 +34,7 @@ async function startRedis(ports, options) {
       ...index > 0 ? ['--replicaof', farHostOf(ports[0]), ports[0]] : []]);
   });
   await until('the replicas follow', async () => (await ask(ports[0], 'INFO')).match(/state=online/g)?.length === 2);
-  const places = await Promise.all(ports.map((port, index) => Place.connect(
+  const places = await Promise.all(ports.map((port, index) => LocalClients.connect(
     { host: (index > 0 ? farHostOf : hostOf)(ports[0]), port: ports[0], localAddress: hostOf(port) },
     options.connections, [['WAITAOF', 1, 1, 0]])));
   return { name: 'redis3', ports, places };
@@ -45,7 +45,7 @@ async function startTorc(ports, options) {
     '--set', `zone=z${index + 1}`, ...options.torcArgs.split(/\s+/).filter(Boolean)], options.syncMs));
   nodes.forEach(node => node.start());
   await settle(nodes);
-  const places = await Promise.all(ports.map(port => Place.connect({ host: hostOf(port), port }, options.connections)));
+  const places = await Promise.all(ports.map(port => LocalClients.connect({ host: hostOf(port), port }, options.connections)));
   return { name: 'torc3', ports, places };
 }
 

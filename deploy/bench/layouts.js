@@ -1,7 +1,7 @@
 // The layouts of docs/operate/layouts.md: the latency at each place, and what works after the loss of each one.
 'use strict';
 const fs = require('node:fs');
-const { Place, percentile, runTest, warmUp } = require('./distance-load');
+const { LocalClients, percentile, runTest, warmUp } = require('./distance-load');
 const { Node, enterNamespace, settle } = require('./faults');
 const { findClients } = require('./load');
 const { giveMachines, hostOf, setRoundTrips, startNetwork, triangle } = require('./network');
@@ -57,7 +57,7 @@ async function start(layout, options) {
   }
   await until('no slot moves', async () => field(await ask(ports[0], 'INFO', 'torc'), 'topology_slots_left') === '0');
   for (const node of nodes) {
-    node.place = await Place.connect({ host: hostOf(node.port), port: node.port }, TRIALS);
+    node.place = await LocalClients.connect({ host: hostOf(node.port), port: node.port }, TRIALS);
   }
   await nodes[0].place.fill();
   return { nodes, cutOff };
@@ -65,7 +65,7 @@ async function start(layout, options) {
 
 /** For each command: whether it works at all of these nodes, at none, or in part. */
 async function trial(nodes, level) {
-  const places = await Promise.all(nodes.map(node => Place.connect(node.place.address, TRIALS)));
+  const places = await Promise.all(nodes.map(node => LocalClients.connect(node.place.address, TRIALS)));
   const onEachConnection = request => places.flatMap(place => Array.from({ length: TRIALS }, () => request(place)));
   await Promise.all(onEachConnection(place => place.send([['KV.LEVEL', 'READ', level, 'WRITE', level]])));
   const verdicts = {};

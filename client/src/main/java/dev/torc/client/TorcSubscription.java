@@ -15,21 +15,21 @@ public final class TorcSubscription implements AutoCloseable {
   private final TorcCommand command;
   private final TorcSubscriber subscriber;
   /** Null before the first one. */
-  private volatile Place place;
+  private volatile WatchedConnection watched;
   private volatile boolean isClosed;
 
   /** A connection, and the last ring that its node has shown. Only the client's event loop changes it. */
-  private static final class Place {
+  private static final class WatchedConnection {
     private final TorcConnection connection;
     private String version = "";
     private boolean isCutOff;
 
-    private Place(TorcConnection connection) {
+    private WatchedConnection(TorcConnection connection) {
       this.connection = connection;
     }
 
     /** Silence closes the connection. An error shows that the node is alive. */
-    private Future<Place> look() {
+    private Future<WatchedConnection> look() {
       return connection.send(TorcCommand.of("KV.RING", version).within(SILENCE)).map(ring -> {
         if (!ring.field("nodes").isNil()) {
           version = ring.field("version").asText();
@@ -62,12 +62,12 @@ public final class TorcSubscription implements AutoCloseable {
 
   /** If no node reaches a majority, the subscription stays where it is. */
   private Future<Void> move() {
-    return dispatcher.connectAlone().compose(connection -> new Place(connection).look()).compose(next -> {
-      var old = place;
+    return dispatcher.connectAlone().compose(connection -> new WatchedConnection(connection).look()).compose(next -> {
+      var old = watched;
       if (old != null && old.isOpen() && next.isCutOff) {
         return next.connection.close();
       }
-      place = next;
+      watched = next;
       Optional.ofNullable(old).ifPresent(it -> it.connection.close());
       return isClosed
           ? next.connection.close()
@@ -82,10 +82,10 @@ public final class TorcSubscription implements AutoCloseable {
       return;
     }
     dispatcher.context.setTimer(RETRY_MILLIS, timer -> {
-      if (place.isOpen() && leftMillis > RETRY_MILLIS) {
+      if (watched.isOpen() && leftMillis > RETRY_MILLIS) {
         watch(leftMillis - RETRY_MILLIS);
       } else if (!isClosed) {
-        place.look().compose(it -> it.isOpen() && !it.isCutOff ? Future.succeededFuture() : move())
+        watched.look().compose(it -> it.isOpen() && !it.isCutOff ? Future.succeededFuture() : move())
             .onComplete(looked -> watch(LOOK_MILLIS));
       }
     });
@@ -103,6 +103,6 @@ public final class TorcSubscription implements AutoCloseable {
   public void close() {
     isClosed = true;
     dispatcher.belongings.remove(this);
-    Optional.ofNullable(place).ifPresent(it -> it.connection.close());
+    Optional.ofNullable(watched).ifPresent(it -> it.connection.close());
   }
 }

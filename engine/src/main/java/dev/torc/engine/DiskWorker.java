@@ -28,7 +28,7 @@ public final class DiskWorker {
 
   private record Waiting(DiskStep step, Consumer<StoreAnswer> then) {}
 
-  private record Place(Ring ring, NodeId self) {}
+  private record OwnRing(Ring ring, NodeId self) {}
 
   private final Database database;
   private final EngineHost host;
@@ -39,7 +39,7 @@ public final class DiskWorker {
       work -> new Thread(work, "torc-witness"), new ThreadPoolExecutor.DiscardPolicy());
   private volatile KnownDisks known;
   /** Null until the node has a ring. */
-  private volatile Place place;
+  private volatile OwnRing ownRing;
 
   DiskWorker(Database database, EngineHost host, KnownDisks stored) {
     this.database = database;
@@ -55,7 +55,7 @@ public final class DiskWorker {
 
   /** @param then called once, on any thread. It must not block */
   public void submit(DiskStep step, Consumer<StoreAnswer> then) {
-    if (place == null || !waiting.offer(new Waiting(step, then))) {
+    if (ownRing == null || !waiting.offer(new Waiting(step, then))) {
       then.accept(BUSY);
     } else {
       thread.execute(this::performWaiting);
@@ -63,7 +63,7 @@ public final class DiskWorker {
   }
 
   void onRing(Ring ring, NodeId self) {
-    place = new Place(ring, self);
+    ownRing = new OwnRing(ring, self);
   }
 
   void close() throws InterruptedException {
@@ -79,7 +79,7 @@ public final class DiskWorker {
       return;
     }
     try {
-      var at = place;
+      var at = ownRing;
       var answers = book.perform(taken.stream().map(Waiting::step).toList(), at.self, at.ring,
           host.time().get().wallMillis());
       for (int i = 0; i < taken.size(); i++) {

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The directory has a record, a hint and a key of an open vote in each of two slots. Another disk has claimed the
+ * The directory has a record, a hint and a key of an open vote in each of two slots. Another disk has acquired the
  * second slot.
  */
 @Timeout(180)
@@ -58,7 +58,7 @@ class OutdatedDatabaseTest {
   private static final Key KEPT_VOTED = key("{a}voted");
   private static final Key SUPERSEDED = key("{b}record");
   private static final Key SUPERSEDED_VOTED = key("{b}voted");
-  private static final SlotSet UNCLAIMED = SlotSet.where(slot -> slot != SUPERSEDED.slot());
+  private static final SlotSet NOT_ACQUIRED = SlotSet.where(slot -> slot != SUPERSEDED.slot());
   private static final long BATCH = 1;
   private static final ProofState PROVEN = new ProofState(SlotSet.NONE, 0, List.of(), SlotSet.ALL);
 
@@ -85,13 +85,13 @@ class OutdatedDatabaseTest {
 
   @Test
   void aFormerDiskKeepsItsWritesAndVotesOnlyWhereNoOtherDiskBecameWhole() {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     assertSalvaged();
   }
 
   @Test
   void aFormerDiskLeavesItsActorsAndItsHintsBehind() {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     try (var engine = open()) {
       assertThat(put(engine, KEPT)).isNotEqualTo(actor);
       assertThat(((HintAnswer.Listed) perform(engine, KEPT, new HintStep.ListOldest(KEPT.slot(), 10))).hints())
@@ -108,7 +108,7 @@ class OutdatedDatabaseTest {
       perform(engine, key, new StoreStep.Merge(key, Scratch.foreign(Base64.getEncoder().encodeToString(large), 1)));
     }
     long before = new DiskSpace(directory).usedBytes();
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     try (var engine = open()) {
       assertThat(holds(engine, key)).isTrue();
       assertThat(engine.figures().salvagedRecords()).isZero();
@@ -118,14 +118,14 @@ class OutdatedDatabaseTest {
 
   @Test
   void recordsThatCannotBeSharedAreCopied() throws IOException {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     Files.delete(directory.resolve("rocksdb.former-then/CURRENT"));
     assertSalvaged();
   }
 
   @Test
   void aFullDiskLosesAnOutdatedDatabaseOnlyIfOtherReplicasHaveItsSlots() {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     try (var engine = open()) {
       while (engine.slots().awaitsSalvage(Slot.COUNT - 1)) {
         holds(engine, KEPT);
@@ -141,7 +141,7 @@ class OutdatedDatabaseTest {
   /** Compactions may fill the disk first. The outdated database gives room only after the salvage. */
   @Test
   void aSalvageThatCopiesNoRecordEndsOnADiskThatIsNearlyFull() throws IOException {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     var config = withLowSpace(new DiskSpace(directory).usableBytes() * 2);
     try (var engine = RocksEngine.open(config, Scratch.host(Scratch.BOOT, ++openings))) {
       engine.onFormat(Format.CURRENT);
@@ -171,10 +171,10 @@ class OutdatedDatabaseTest {
   @Test
   void aSalvageThatWasInterruptedBeforeItsSlotsWereNotedIsRepeated() throws IOException {
     var before = DisksFile.read(directory);
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     Files.delete(directory.resolve("rocksdb.former-then/torc.current"));
     DisksFile.write(directory, before);
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     assertThat(RocksEngine.label(directory).disk().id()).isPositive();
     open().close();
     follow(DiskVerdict.Kind.FORMER_DISK, SlotSet.ALL);
@@ -182,8 +182,8 @@ class OutdatedDatabaseTest {
   }
 
   @Test
-  void aSlotThatOneOfSeveralEmptyDisksHasClaimedStaysSuperseded() {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+  void aSlotThatOneOfSeveralEmptyDisksHasAcquiredStaysSuperseded() {
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     follow(DiskVerdict.Kind.FORMER_DISK, SlotSet.ALL);
     assertSalvaged();
   }
@@ -208,7 +208,7 @@ class OutdatedDatabaseTest {
     try (var engine = open()) {
       engine.save(MetadataBackup.VOTES, new byte[1]);
     }
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     try (var engine = open()) {
       assertThat(engine.load(MetadataBackup.VOTES)).isPresent();
     }
@@ -220,7 +220,7 @@ class OutdatedDatabaseTest {
 
   @Test
   void ifTheListOfItsSlotsIsDamagedAFormerDiskCountsNowhere() throws IOException {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     Files.write(directory.resolve("rocksdb.former-then/torc.current"), new byte[9]);
     try (var engine = open()) {
       assertThat(List.of(KEPT, SUPERSEDED)).noneMatch(key -> holds(engine, key));
@@ -296,7 +296,7 @@ class OutdatedDatabaseTest {
   }
 
   private Path salvagedFormerDisk() {
-    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, NOT_ACQUIRED);
     try (var engine = open()) {
       while (engine.slots().awaitsSalvage(Slot.COUNT - 1)) {
         holds(engine, KEPT);

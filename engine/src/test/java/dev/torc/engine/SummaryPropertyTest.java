@@ -14,7 +14,7 @@ import dev.torc.cluster.data.storage.ReapAnswer;
 import dev.torc.cluster.data.storage.ReapStep;
 import dev.torc.cluster.data.storage.StoreAnswer;
 import dev.torc.cluster.data.storage.StoreStep;
-import dev.torc.cluster.data.storage.element.PlaceRange;
+import dev.torc.cluster.data.storage.element.CursorRange;
 import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.cluster.data.storage.element.Summary;
 import dev.torc.cluster.data.time.HybridClock;
@@ -202,7 +202,7 @@ class SummaryPropertyTest {
 
   private long sumOfRanges(Key key, ValueType type) {
     return IntStream.range(0, 3)
-        .mapToObj(third -> new StoreStep.SumElements(key, type, PlaceRange.ALL.part(third, 3), 7))
+        .mapToObj(third -> new StoreStep.SumElements(key, type, CursorRange.ALL.part(third, 3), 7))
         .flatMap(step -> ((StoreAnswer.ElementSums) perform(key, step)).parts().stream())
         .mapToLong(StoreAnswer.ElementSums.Part::checksum).reduce(0, (one, other) -> one ^ other);
   }

@@ -25,7 +25,7 @@ import java.util.Optional;
  *
  * @param keepIdentity makes the node's identity a lasting one
  */
-record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users,
+record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredTopology configured, ConfiguredUsers users,
     Runnable keepIdentity) implements Keeping {
   static final String TOPOLOGY = StartFiles.TOPOLOGY;
   /** The file of policies that clients set at run time. The next start reads it. */
@@ -34,8 +34,8 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
   private static final String VOTES = MetadataBackup.VOTES;
 
   /** For a node whose identity is on its disk. */
-  ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users) {
-    this(engine, self, place, users, () -> {});
+  ClusterFiles(RocksEngine engine, NodeId self, ConfiguredTopology configured, ConfiguredUsers users) {
+    this(engine, self, configured, users, () -> {});
   }
 
   /** @param heard the latest topology that another member told before this start; empty if none did */
@@ -45,7 +45,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
         .or(() -> kept);
     var votes = engine.load(VOTES).map(TopologyCodec::decodeVotes);
     var changes = new ArrayList<OperatorChange>(users.since(ConfiguredUsers.kept(engine)));
-    ConfiguredPlace.kept(engine).ifPresent(last -> changes.addAll(place.since(last, self)));
+    ConfiguredTopology.kept(engine).ifPresent(last -> changes.addAll(configured.since(last, self)));
     var former = engine.load(FORMER_LAYOUT).filter(it -> it.length > 0).map(FormerLayout::decode);
     former.ifPresent(layout -> changes.removeIf(layout::overrides));
     if (changes.isEmpty()) {
@@ -79,7 +79,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
   @Override
   public void configured(List<OperatorChange> left) {
     if (left.stream().noneMatch(OperatorChange.ChangeUsers.class::isInstance)) {
-      ConfiguredPlace.kept(engine).map(last -> place.without(left, last)).orElse(place).keep(engine);
+      ConfiguredTopology.kept(engine).map(last -> configured.without(left, last)).orElse(configured).keep(engine);
       users.keep(engine);
     }
   }

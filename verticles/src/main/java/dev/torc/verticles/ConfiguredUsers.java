@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The users that the configuration of a node names. As with {@link ConfiguredPlace}, a node keeps them at each start,
- * and asks for a change only if they differ from those at the last start.
+ * The users that the configuration of a node names. As with {@link ConfiguredTopology}, a node keeps them at each
+ * start, and asks for a change only if they differ from those at the last start.
  *
  * <p>
  * At its first start, a node has none to compare with. It then makes the users that the cluster lacks, and changes

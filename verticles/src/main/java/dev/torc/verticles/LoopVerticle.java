@@ -69,7 +69,7 @@ final class LoopVerticle extends VerticleBase {
 
   private final NodeState node;
   private final Consumer<Effect.Event> announce;
-  private final LoopFigures.Place figures;
+  private final LoopFigures.LatestFigures figures;
   private final List<BackgroundTask> tasks;
   private final NodeInterpreter interpreter;
   private final LoopRelay relay;
@@ -89,7 +89,7 @@ final class LoopVerticle extends VerticleBase {
 
   /** @param tasks the background work of the node for one of its loops; empty for the others */
   LoopVerticle(NodeState node, List<BackgroundTask> tasks,
-      Consumer<Effect.Event> announce, LoopFigures.Place figures, NodeInterpreter interpreter, LoopRelay relay,
+      Consumer<Effect.Event> announce, LoopFigures.LatestFigures figures, NodeInterpreter interpreter, LoopRelay relay,
       TorcNode.Listener listener) {
     this.listener = listener;
     this.interpreter = interpreter;
@@ -126,7 +126,7 @@ final class LoopVerticle extends VerticleBase {
         socket -> node.clients().isProtected() && !config.machine().has(socket.remoteAddress(), socket.localAddress()));
     var strangers = new Strangers(node.shared(), node.clients()::isProtected);
     peerServer.demandKeyFrom(address -> strangers.has(vertx, address));
-    peerServer.onClaim(listener::onClaim);
+    peerServer.onMembershipNotice(listener::onMembershipNotice);
     peerServer.refuseLinksWhile(node.engine()::isInDoubt);
     var admission = new Admission(turn, config.request().maxInFlight(), config.request().timeoutMillis(),
         shell::farthestMillis);

@@ -5,7 +5,7 @@ import dev.torc.cluster.membership.start.Start;
 import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.network.message.Member;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;
@@ -152,9 +152,9 @@ public final class NodeLife {
       case StartEffect.CheckWrites check -> {
         return start.onWrites(RocksEngine.holdsWrites(config.data()));
       }
-      case StartEffect.SendClaim it -> inquiry.send(it.to(), it.claim());
+      case StartEffect.SendNotice it -> inquiry.send(it.to(), it.notice());
       case StartEffect.KeepOrigin it -> files.keep(it.origin());
-      case StartEffect.KeepClaim it -> files.keep(it.claim());
+      case StartEffect.KeepNotice it -> files.keep(it.notice());
       case StartEffect.KeepPolicies it -> keep(it.policies());
       case StartEffect.RestoreIdentity it -> files.restoreIdentity(it.self());
       case StartEffect.TakeOver it -> files.takeOver(it.former(), it.state());
@@ -238,11 +238,11 @@ public final class NodeLife {
       post(start::onRemoved);
     }
 
-    /** Claims are repeated, so they leave room for the other events. */
+    /** Notices are repeated, so they leave room for the other events. */
     @Override
-    public void onClaim(MemberClaim claim) {
+    public void onMembershipNotice(MembershipNotice notice) {
       if (events.size() < MAX_EVENTS / 2) {
-        post(() -> start.onClaim(claim));
+        post(() -> start.onMembershipNotice(notice));
       }
     }
 

@@ -156,7 +156,7 @@ final class OwnRestore {
       }
       key.keepIn(config.data());
       Files.delete(restored.resolve(ClusterKey.FILE));
-      // Like any founder, this node may only lack its volume. So the members of an older cluster can claim it.
+      // Like any founder, this node may only lack its volume. So the members of an older cluster can send it a notice.
       new StartFiles(restored).keep(new Directory.Origin(SystemClock.wallMillis(), true));
       new StartFiles(config.data()).forgetWaiting();
       Files.move(restored, decided, StandardCopyOption.ATOMIC_MOVE);

@@ -85,7 +85,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
 
   /** What all new nodes have in common. */
   private record Plan(List<Member> members, Ring ring, Topology topology, PolicyTable policies, ReplicaCounts counts,
-      ConfiguredPlace place, FormerLayout layout) {}
+      ConfiguredTopology configured, FormerLayout layout) {}
 
   public Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced) {
     this(copies, nodes, target, isForced, ClusterKey.drawn(), 0, node -> true);
@@ -245,15 +245,15 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     var ring = Ring.of(members.stream().map(Member::ringMember).toList(), old.terms().replicas());
     var first = Topology.first(ring);
     var users = old.users().table();
-    // A zone or a weight in the configuration of a new node then differs from this place, and changes the topology.
-    var place = new ConfiguredPlace(1, DEFAULT, DEFAULT, old.terms().replicas());
+    // A zone or a weight in the configuration of a new node then differs from these settings, and changes the topology.
+    var configured = new ConfiguredTopology(1, DEFAULT, DEFAULT, old.terms().replicas());
     var layout = FormerLayout.of(old,
         reader.metadata(MembersFile.NAME).stream().map(MembersFile::decode).flatMap(List::stream).toList(),
-        reader.metadata(ConfiguredPlace.FILE).stream().map(ConfiguredPlace::parse).flatMap(Optional::stream)
-            .map(ConfiguredPlace::replicas).toList());
+        reader.metadata(ConfiguredTopology.FILE).stream().map(ConfiguredTopology::parse).flatMap(Optional::stream)
+            .map(ConfiguredTopology::replicas).toList());
     return new Plan(members, ring, users.equals(UserTable.OPEN) ? first : first.withUsers(users),
         PolicyLayers.restored(policies),
-        ReplicaCounts.of(policies), place, layout);
+        ReplicaCounts.of(policies), configured, layout);
   }
 
   private static void fill(BackupReader reader, FormerCluster former, Plan plan, List<NewNode> made) {
@@ -275,13 +275,13 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
   }
 
   private static void save(NewNode node, Plan plan, BackupReader backup) {
-    var files = new ClusterFiles(node.engine(), node.member().id(), plan.place, new ConfiguredUsers(List.of()));
+    var files = new ClusterFiles(node.engine(), node.member().id(), plan.configured, new ConfiguredUsers(List.of()));
     files.members(plan.members);
     files.topology(plan.topology);
     files.policies(plan.policies);
     // Without votes, the node would have no seat in the council.
     files.votes(AcceptorState.none(Seat.ofFounder(node.member().id()).number()));
-    plan.place.keep(node.engine());
+    plan.configured.keep(node.engine());
     ConfiguredUsers.inherit(backup, node.engine());
     node.engine().save(ClusterFiles.FORMER_LAYOUT, plan.layout.encode());
     // The restored cluster is younger than the one whose backup it holds.

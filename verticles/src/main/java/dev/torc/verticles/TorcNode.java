@@ -13,7 +13,7 @@ import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.membership.topology.Balance;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.NodeLoad;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.cluster.network.wire.gossip.PolicyCodec;
 import dev.torc.cluster.runtime.upkeep.BackgroundTask;
 import dev.torc.engine.RocksEngine;
@@ -97,7 +97,7 @@ public final class TorcNode {
     /** The node cannot found its cluster. */
     void onRefused(String reason, List<Member> members);
 
-    void onClaim(MemberClaim claim);
+    void onMembershipNotice(MembershipNotice notice);
 
     /** The node is no member any more. */
     void onRemoved();
@@ -211,7 +211,7 @@ public final class TorcNode {
     } else {
       engine.changes().disable();
     }
-    var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
+    var files = new ClusterFiles(engine, identity.id(), ConfiguredTopology.of(config),
         new ConfiguredUsers(config.access().users()), () -> start.keep(identity));
     if (!open.members().isEmpty()) {
       RocksEngine.outlastStall(() -> {
@@ -229,7 +229,7 @@ public final class TorcNode {
     var view = new ClusterView(self, List.of(self), Ring.empty(), List.of(self.id()), true, policies.whole(),
         HealthReport.NONE, () -> Balance.NONE, saved.users());
     var clients = new ClientRegistry(config.client().maxClients(),
-        ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
+        ClientLimit.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
     var state = NodeState.of(config, new SharedView(view, key), engine,
         NodeSettings.memory(config, engine.figures().estimatedRecords() > 0), clients, new CommandMeters(registry),
         runId(random));

@@ -37,7 +37,7 @@ class ClusterFilesTest {
   private RocksEngine engine;
   private ClusterFiles files;
   private static final ConfiguredUsers NO_USERS = new ConfiguredUsers(List.of());
-  private static final ConfiguredPlace PLACE = new ConfiguredPlace(1, "rack1", "north", 3);
+  private static final ConfiguredTopology CONFIGURED = new ConfiguredTopology(1, "rack1", "north", 3);
 
   private static RingMember place(int number) {
     return new RingMember(new NodeId(number), number, 1, "", "");
@@ -47,7 +47,7 @@ class ClusterFilesTest {
   void open() {
     engine = RocksEngine.open(NodeSettings.engine(OneNode.config(directory, Map.of())),
         EngineHost.ofThisMachine(SystemClock::now, new SplittableRandom(1), broken -> {}));
-    files = new ClusterFiles(engine, SELF, PLACE, NO_USERS);
+    files = new ClusterFiles(engine, SELF, CONFIGURED, NO_USERS);
   }
 
   @AfterEach
@@ -90,7 +90,7 @@ class ClusterFilesTest {
   void onlyAChangedConfigurationAsksForAChange() {
     assertThat(files.saved(Optional.empty()).configured()).as("the first start").isEmpty();
     assertThat(files.saved(Optional.empty()).configured()).as("a restart").isEmpty();
-    var changed = new ClusterFiles(engine, SELF, new ConfiguredPlace(2, "rack2", "north", 5), NO_USERS);
+    var changed = new ClusterFiles(engine, SELF, new ConfiguredTopology(2, "rack2", "north", 5), NO_USERS);
     var expected = List.of(new OperatorChange.Weigh(SELF, 2), new OperatorChange.Relocate(SELF, "rack2", "north"),
         new OperatorChange.Replicate("", 5, false));
     assertThat(changed.saved(Optional.empty()).configured()).isEqualTo(expected);
@@ -118,7 +118,7 @@ class ClusterFilesTest {
   }
 
   private ClusterFiles with(String... lines) {
-    return new ClusterFiles(engine, SELF, PLACE,
+    return new ClusterFiles(engine, SELF, CONFIGURED,
         new ConfiguredUsers(Stream.of(lines).map(line -> rules(line, false)).toList()));
   }
 

@@ -86,8 +86,8 @@ class NewNodeTest {
     while (!filled.isDone() && rocks.getLongProperty("rocksdb.is-write-stopped") == 0) {
       Thread.onSpinWait();
     }
-    var place = new ConfiguredPlace(1, "zone", "dc", 3);
-    var files = new ClusterFiles(node.engine(), node.member().id(), place, new ConfiguredUsers(List.of()));
+    var configured = new ConfiguredTopology(1, "zone", "dc", 3);
+    var files = new ClusterFiles(node.engine(), node.member().id(), configured, new ConfiguredUsers(List.of()));
     var start = Thread.ofPlatform().start(() -> files.saved(Optional.empty()));
     while (start.isAlive() && start.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
@@ -96,7 +96,7 @@ class NewNodeTest {
     filled.get();
     start.join();
 
-    assertThat(ConfiguredPlace.kept(node.engine())).contains(place);
+    assertThat(ConfiguredTopology.kept(node.engine())).contains(configured);
   }
 
   private void fill(int keys, int bytes) {

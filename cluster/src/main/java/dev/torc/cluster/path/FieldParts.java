@@ -33,14 +33,14 @@ final class FieldParts {
     } else if (reply.startsWith("*")) {
       reply.lines().skip(1).forEach(line -> numbers.add(RespValue.integer(Long.parseLong(line.substring(1)))));
     } else if (numbers.isEmpty()) {
-      call.place().answer(ProgramReplies.of(result));
+      call.entry().answer(ProgramReplies.of(result));
       return;
     } else {
       onError(new Outcome.Uncertain(reply));
       return;
     }
     if (numbers.size() == fields.size()) {
-      call.place().answer(RespValue.array(numbers));
+      call.entry().answer(RespValue.array(numbers));
     } else {
       size = Math.min(size, fields.size() - numbers.size());
       LargeCommands.send(call, words(fields.subList(numbers.size(), numbers.size() + size)),
@@ -60,7 +60,7 @@ final class FieldParts {
   }
 
   private void onError(Outcome error) {
-    call.place().fail(numbers.isEmpty()
+    call.entry().fail(numbers.isEmpty()
         ? error
         : new Outcome.Uncertain("the command was interrupted after its first " + numbers.size() + " fields"));
   }

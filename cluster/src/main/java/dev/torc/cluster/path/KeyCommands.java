@@ -115,27 +115,27 @@ public final class KeyCommands {
     boolean returnsValues = by.slot() != ConnectionTerms.ALL_SLOTS
         && OrderedSizes.mayReturnValues(command, call.words());
     lines.enter(call.caller(), by, call.reply(),
-        place -> place.expecting(readBytes, returnsValues).send(work, result -> {
+        entry -> entry.expecting(readBytes, returnsValues).send(work, result -> {
           OrderedSizes.learn(command, result.reply(), requests.sizes());
           if (result.isTooLarge() && path == CommandPath.Ordered.ELSE_PLAIN && command instanceof DataCommand.MSet) {
-            onError(call, path, new Outcome.Refused(Outcome.Reason.TOO_LARGE, "it exceeds a batch"), place);
+            onError(call, path, new Outcome.Refused(Outcome.Reason.TOO_LARGE, "it exceeds a batch"), entry);
           } else if (result.isTooLarge() || result.rest().isPresent()) {
-            large.goOn(new LargeCommands.Call(call.words(), command, work, by, place), result);
+            large.goOn(new LargeCommands.Call(call.words(), command, work, by, entry), result);
           } else {
-            place.answer(ProgramReplies.of(result));
+            entry.answer(ProgramReplies.of(result));
           }
         }, error -> {
-          if (!large.beginsParts(new LargeCommands.Call(call.words(), command, work, by, place), error)) {
-            onError(call, path, error, place);
+          if (!large.beginsParts(new LargeCommands.Call(call.words(), command, work, by, entry), error)) {
+            onError(call, path, error, entry);
           }
         }));
   }
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
-  private void onError(CommandCall call, CommandPath.Ordered path, Outcome error, Line.Place place) {
+  private void onError(CommandCall call, CommandPath.Ordered path, Outcome error, Line.LineEntry entry) {
     if (path == CommandPath.Ordered.ELSE_PLAIN && error instanceof Outcome.Refused) {
-      plain.run(call.command(), call.by(), place::answer,
-          () -> merged.run(call.command(), call.by(), place::answer, Optional.empty()));
+      plain.run(call.command(), call.by(), entry::answer,
+          () -> merged.run(call.command(), call.by(), entry::answer, Optional.empty()));
     } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused
         && (refused.reason() == Outcome.Reason.READ_LEVEL || refused.reason() == Outcome.Reason.WRITE_LEVEL)
         && !keys(call.command(), call.by().database()).stream().allMatch(requests::reachesMajority)) {
@@ -143,10 +143,10 @@ public final class KeyCommands {
         if (!(reply instanceof RespValue.Error)) {
           requests.onMergedWithoutMajority();
         }
-        place.answer(reply);
+        entry.answer(reply);
       }, Optional.empty());
     } else {
-      place.fail(error);
+      entry.fail(error);
     }
   }
 

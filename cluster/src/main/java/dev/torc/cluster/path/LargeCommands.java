@@ -36,9 +36,9 @@ import java.util.function.Consumer;
  * {@link FieldParts}. That happens beside a member of format 6, and if their one batch has lacked room or time.
  */
 record LargeCommands(KeyRequests requests) {
-  record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.Place place) {
+  record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.LineEntry entry) {
     private Call asPart() {
-      return new Call(words, command, work.with(new Program.Part(words)), by, place);
+      return new Call(words, command, work.with(new Program.Part(words)), by, entry);
     }
   }
 
@@ -52,7 +52,7 @@ record LargeCommands(KeyRequests requests) {
   void goOn(Call call, ProgramResult first) {
     var id = call.by.requestId();
     if (id.isPresent() && id.get().isRepeated()) {
-      call.place.fail(new Outcome.Uncertain("the command is too large for one batch, so it is not repeated"));
+      call.entry.fail(new Outcome.Uncertain("the command is too large for one batch, so it is not repeated"));
     } else if (id.isPresent() && first.isTooLarge() && id.get().keepAnyReply()) {
       sendWhole(call);
     } else {
@@ -86,13 +86,13 @@ record LargeCommands(KeyRequests requests) {
 
   /** Sends all words of the command, under the client's id unless that is spent. */
   private void sendWhole(Call call) {
-    call.place.send(call.work, result -> {
+    call.entry.send(call.work, result -> {
       if (result.isTooLarge() || result.rest().isPresent()) {
         goOn(call, result);
       } else {
-        call.place.answer(ProgramReplies.of(result));
+        call.entry.answer(ProgramReplies.of(result));
       }
-    }, call.place::fail);
+    }, call.entry::fail);
   }
 
   /** @param copies how many copies of its source have failed */
@@ -108,7 +108,7 @@ record LargeCommands(KeyRequests requests) {
         copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename", copies);
       case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move", copies);
       case StrongCommand.Copy copy -> copy(call, false, !copy.replace(), RespValue.ONE, "copy", copies);
-      default -> call.place.answer(ProgramReplies.of(first));
+      default -> call.entry.answer(ProgramReplies.of(first));
     }
   }
 
@@ -117,7 +117,7 @@ record LargeCommands(KeyRequests requests) {
     Program.Work program = call.work.program() instanceof Program.Part
         ? new Program.Part(words)
         : new Program.Words(words);
-    call.place.send(call.work.with(program), onResult, onError);
+    call.entry.send(call.work.with(program), onResult, onError);
   }
 
   private void copy(Call call, boolean moves, boolean onlyIfAbsent, RespValue done, String event, int copies) {
@@ -132,24 +132,24 @@ record LargeCommands(KeyRequests requests) {
             requests.events().send(new KeyEvent(new KeyEvent.Kind('g', event + "_from"), from));
           }
           requests.events().send(new KeyEvent(new KeyEvent.Kind('g', event + "_to"), to));
-          call.place.answer(done);
+          call.entry.answer(done);
         }
-        case Outcome.Swapped swapped -> call.place.answer(RespValue.ZERO);
+        case Outcome.Swapped swapped -> call.entry.answer(RespValue.ZERO);
         case Outcome.Refused refused when refused.reason() == Outcome.Reason.CONTENTION && copies + 1 < MAX_COPIES ->
           beginAgain(call, copies + 1);
-        default -> call.place.fail(outcome);
+        default -> call.entry.fail(outcome);
       }
     });
   }
 
   /** The source may be small by now, or gone. */
   private void beginAgain(Call call, int copies) {
-    call.place.send(call.work, result -> {
+    call.entry.send(call.work, result -> {
       if (result.isTooLarge()) {
         runParts(call, result, copies);
       } else {
-        call.place.answer(ProgramReplies.of(result));
+        call.entry.answer(ProgramReplies.of(result));
       }
-    }, call.place::fail);
+    }, call.entry::fail);
   }
 }

@@ -21,7 +21,7 @@ final class TrimParts {
   static void goOn(LargeCommands.Call call, ProgramResult result, long removed) {
     if (result.rest().isEmpty()) {
       var last = result.reply();
-      call.place().answer(last.at(0) == ':'
+      call.entry().answer(last.at(0) == ':'
           ? RespValue.integer(removed + Long.parseLong(last.slice(1, last.size()).text().strip()))
           : ProgramReplies.of(result));
       return;
@@ -33,7 +33,7 @@ final class TrimParts {
       words.set(STOP, Bytes.of(Long.toString(range.stop())));
     });
     long sum = removed + rest.removed();
-    LargeCommands.send(call, words, next -> goOn(call, next, sum), error -> call.place()
+    LargeCommands.send(call, words, next -> goOn(call, next, sum), error -> call.entry()
         .fail(new Outcome.Uncertain("the command was interrupted after it had removed " + sum + " elements")));
   }
 
@@ -48,8 +48,8 @@ final class TrimParts {
       if (next.rest().isPresent()) {
         afterAdding(call, add, id);
       } else {
-        call.place().answer(id);
+        call.entry().answer(id);
       }
-    }, error -> call.place().answer(id));
+    }, error -> call.entry().answer(id));
   }
 }

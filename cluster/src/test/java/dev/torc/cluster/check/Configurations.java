@@ -12,16 +12,17 @@ import java.util.Map;
  *
  * <p>
  * The set of used calls of unknown outcome matters too. Whatever can follow after a set can also follow after each of
- * its subsets. So only the smallest sets are kept for each place, and the search does not continue from a larger one.
+ * its subsets. So only the smallest sets are kept for each search state, and the search does not continue from a larger
+ * one.
  */
 final class Configurations<S> {
   /**
    * All calls before {@code base} are placed. {@code window} holds the placed calls after it, so its size does not
    * depend on the length of the history.
    */
-  private record Place<S>(int base, BitSet window, S state) {}
+  private record SearchState<S>(int base, BitSet window, S state) {}
 
-  private final Map<Place<S>, List<CallSet>> seen = new HashMap<>();
+  private final Map<SearchState<S>, List<CallSet>> seen = new HashMap<>();
   private final Budget budget;
 
   Configurations(Budget budget) {
@@ -29,11 +30,11 @@ final class Configurations<S> {
   }
 
   /**
-   * Adds a configuration, unless the same place was visited with the same unknown calls or a subset of them. Returns
-   * whether it was added.
+   * Adds a configuration, unless the same search state was visited with the same unknown calls or a subset of them.
+   * Returns whether it was added.
    */
   boolean add(int base, BitSet placed, S state, CallSet used) {
-    var smallest = seen.computeIfAbsent(place(base, placed, state), place -> new ArrayList<>(1));
+    var smallest = seen.computeIfAbsent(searchState(base, placed, state), absent -> new ArrayList<>(1));
     if (covers(smallest, used)) {
       return false;
     }
@@ -45,7 +46,7 @@ final class Configurations<S> {
 
   /** Whether {@link #add} would add the configuration. */
   boolean isNew(int base, BitSet placed, S state, CallSet used) {
-    return !covers(seen.getOrDefault(place(base, placed, state), List.of()), used);
+    return !covers(seen.getOrDefault(searchState(base, placed, state), List.of()), used);
   }
 
   private boolean covers(List<CallSet> smallest, CallSet used) {
@@ -58,7 +59,7 @@ final class Configurations<S> {
     return false;
   }
 
-  private static <S> Place<S> place(int base, BitSet placed, S state) {
-    return new Place<>(base, placed.get(base, Math.max(base, placed.length())), state);
+  private static <S> SearchState<S> searchState(int base, BitSet placed, S state) {
+    return new SearchState<>(base, placed.get(base, Math.max(base, placed.length())), state);
   }
 }

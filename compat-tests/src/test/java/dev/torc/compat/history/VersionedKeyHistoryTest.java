@@ -36,7 +36,7 @@ class VersionedKeyHistoryTest extends KeyStory {
   }
 
   @Test
-  void aVersionThatClaimsAWriteWhichIsNotThereHasLostIt() {
+  void aVersionThatCoversAWriteWhichIsNotThereHasLostIt() {
     wrote("a", A, 0, 1);
     wrote("b", B, 0, 1);
     endsWith(sees(A, B), Map.of(B, "b"));
@@ -127,7 +127,7 @@ class VersionedKeyHistoryTest extends KeyStory {
   }
 
   /**
-   * A replica that lost "a" continues to write as the same actor. Its next write claims to have seen "a", and so
+   * A replica that lost "a" continues to write as the same actor. Its next write has a version that covers "a", and so
    * removes it everywhere.
    */
   @Test

@@ -19,11 +19,11 @@ import java.util.stream.LongStream;
 
 /** Patterns of Redis programs that are right only if each command is atomic and a pipeline keeps its order. */
 enum Idiom {
-  SADD_CLAIMS,
-  ZREM_CLAIMS,
-  HDEL_CLAIMS,
-  LREM_CLAIMS,
-  SMOVE_CLAIMS,
+  SADD_HAS_ONE_WINNER,
+  ZREM_HAS_ONE_WINNER,
+  HDEL_HAS_ONE_WINNER,
+  LREM_HAS_ONE_WINNER,
+  SMOVE_HAS_ONE_WINNER,
   DEL_USES_A_TOKEN_ONCE,
   RPUSH_RETURNS_A_PLACE,
   DRAIN_BY_LRANGE_AND_LTRIM,
@@ -45,12 +45,13 @@ enum Idiom {
     var race = new Race(ports);
     var key = Client.freshKey();
     switch (this) {
-      case SADD_CLAIMS -> claim(race, i -> List.of("SREM", key, i), i -> List.of("SADD", key, i));
-      case ZREM_CLAIMS -> claim(race, i -> List.of("ZADD", key, i, i), i -> List.of("ZREM", key, i));
-      case HDEL_CLAIMS -> claim(race, i -> List.of("HSET", key, i, i), i -> List.of("HDEL", key, i));
-      case LREM_CLAIMS -> claim(race, i -> List.of("RPUSH", key, i), i -> List.of("LREM", key, 1, i));
-      case SMOVE_CLAIMS -> claim(race, i -> List.of("SADD", key, i), i -> List.of("SMOVE", key, key + ":taken", i));
-      case DEL_USES_A_TOKEN_ONCE -> claim(race, i -> List.of("SET", key + i, 1), i -> List.of("DEL", key + i));
+      case SADD_HAS_ONE_WINNER -> compete(race, i -> List.of("SREM", key, i), i -> List.of("SADD", key, i));
+      case ZREM_HAS_ONE_WINNER -> compete(race, i -> List.of("ZADD", key, i, i), i -> List.of("ZREM", key, i));
+      case HDEL_HAS_ONE_WINNER -> compete(race, i -> List.of("HSET", key, i, i), i -> List.of("HDEL", key, i));
+      case LREM_HAS_ONE_WINNER -> compete(race, i -> List.of("RPUSH", key, i), i -> List.of("LREM", key, 1, i));
+      case SMOVE_HAS_ONE_WINNER ->
+        compete(race, i -> List.of("SADD", key, i), i -> List.of("SMOVE", key, key + ":taken", i));
+      case DEL_USES_A_TOKEN_ONCE -> compete(race, i -> List.of("SET", key + i, 1), i -> List.of("DEL", key + i));
       case RPUSH_RETURNS_A_PLACE -> pushAtOnce(race, key);
       case DRAIN_BY_LRANGE_AND_LTRIM ->
         drain(race, i -> List.of("RPUSH", key, i), List.of("LRANGE", key, 0, 19), List.of("LTRIM", key, 20, -1));
@@ -74,7 +75,7 @@ enum Idiom {
   }
 
   /** All clients send the same command at once. One of them gets 1. */
-  private static void claim(Race race, IntFunction<List<?>> prepare, IntFunction<List<?>> take) {
+  private static void compete(Race race, IntFunction<List<?>> prepare, IntFunction<List<?>> take) {
     try (var client = race.connect(0)) {
       client.pipeline(rounds(prepare));
     }

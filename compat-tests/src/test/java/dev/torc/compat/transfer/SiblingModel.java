@@ -18,13 +18,13 @@ final class SiblingModel {
   private static final String EXPIRING = " for a while";
 
   /** The latest sibling comes first. */
-  private final Map<Place, List<String>> siblings = new LinkedHashMap<>();
+  private final Map<ModelKey, List<String>> siblings = new LinkedHashMap<>();
   private final RespSocket redis;
   private final Random random;
   private int values;
 
   /** @param field empty for the value of the key */
-  private record Place(int database, String key, String field) {
+  private record ModelKey(int database, String key, String field) {
     private String[] command(String name, List<String> value, String... options) {
       return Stream.of(List.of(name, key), value, field.isEmpty() ? List.<String>of() : List.of("FIELD", field),
           List.of(options)).flatMap(List::stream).toArray(String[]::new);
@@ -36,59 +36,59 @@ final class SiblingModel {
     this.random = new Random(seed);
     for (var prefix : prefixes) {
       for (int i = 0; i < 6; i++) {
-        siblings.put(new Place(i % 2, prefix + (i < 4 ? "cart" + i : "carts"), i < 4 ? "" : "a"), new ArrayList<>());
+        siblings.put(new ModelKey(i % 2, prefix + (i < 4 ? "cart" + i : "carts"), i < 4 ? "" : "a"), new ArrayList<>());
       }
     }
   }
 
   /** Each key gets some writes. One of a prefix then has several values, and one has a value below a deletion. */
   void writeRandomly(RespSocket torc, Predicate<String> isWritable) {
-    siblings.keySet().stream().filter(place -> isWritable.test(place.key)).forEach(place -> at(place, torc, () -> {
+    siblings.keySet().stream().filter(target -> isWritable.test(target.key)).forEach(target -> at(target, torc, () -> {
       for (int i = random.nextInt(4); i > 0; i--) {
         switch (random.nextInt(5)) {
-          case 0 -> write(torc, place, true, false);
-          case 1 -> write(torc, place, random.nextBoolean(), place.field.isEmpty());
-          default -> write(torc, place, false, false);
+          case 0 -> write(torc, target, true, false);
+          case 1 -> write(torc, target, random.nextBoolean(), target.field.isEmpty());
+          default -> write(torc, target, false, false);
         }
       }
-      if (place.key.matches(".*cart[01s]")) {
-        write(torc, place, false, false);
-        write(torc, place, false, place.key.endsWith("1"));
+      if (target.key.matches(".*cart[01s]")) {
+        write(torc, target, false, false);
+        write(torc, target, false, target.key.endsWith("1"));
       }
     }));
   }
 
   /** A write that supersedes nothing shows each sibling that has come back. */
   void writeToEach(RespSocket torc) {
-    siblings.keySet().forEach(place -> at(place, torc, () -> write(torc, place, false, false)));
+    siblings.keySet().forEach(target -> at(target, torc, () -> write(torc, target, false, false)));
   }
 
-  private void write(RespSocket torc, Place place, boolean supersedes, boolean deletes) {
-    var context = supersedes ? KvReply.call(torc, place.command("KV.GET", List.of())).context() : "";
+  private void write(RespSocket torc, ModelKey target, boolean supersedes, boolean deletes) {
+    var context = supersedes ? KvReply.call(torc, target.command("KV.GET", List.of())).context() : "";
     var value = deletes ? DELETION : "v" + values++ + (random.nextInt(3) == 0 ? EXPIRING : "");
     var options = value.endsWith(EXPIRING)
         ? new String[] {"CONTEXT", context, "PXAT", SampleData.LATE}
         : new String[] {"CONTEXT", context};
-    KvReply.call(torc, place.command(deletes ? "KV.DEL" : "KV.SET", deletes ? List.of() : List.of(value), options));
+    KvReply.call(torc, target.command(deletes ? "KV.DEL" : "KV.SET", deletes ? List.of() : List.of(value), options));
     if (supersedes) {
-      siblings.get(place).clear();
+      siblings.get(target).clear();
     }
-    siblings.get(place).addFirst(value);
+    siblings.get(target).addFirst(value);
     if (deletes) {
-      redis.call("DEL", place.key);
-    } else if (place.field.isEmpty()) {
-      redis.call("SET", place.key, value);
+      redis.call("DEL", target.key);
+    } else if (target.field.isEmpty()) {
+      redis.call("SET", target.key, value);
     } else {
-      redis.call("HSET", place.key, place.field, value);
+      redis.call("HSET", target.key, target.field, value);
     }
     if (value.endsWith(EXPIRING)) {
-      redis.call((place.field.isEmpty() ? "PEXPIREAT %s %s" : "HPEXPIREAT %s %s FIELDS 1 " + place.field)
-          .formatted(place.key, SampleData.LATE).split(" ", -1));
+      redis.call((target.field.isEmpty() ? "PEXPIREAT %s %s" : "HPEXPIREAT %s %s FIELDS 1 " + target.field)
+          .formatted(target.key, SampleData.LATE).split(" ", -1));
     }
   }
 
-  private void at(Place place, RespSocket torc, Runnable step) {
-    Stream.of(torc, redis).forEach(server -> server.call("SELECT", "" + place.database));
+  private void at(ModelKey target, RespSocket torc, Runnable step) {
+    Stream.of(torc, redis).forEach(server -> server.call("SELECT", "" + target.database));
     step.run();
     Stream.of(torc, redis).forEach(server -> server.call("SELECT", "0"));
   }
@@ -104,24 +104,24 @@ final class SiblingModel {
   }
 
   void forget(Predicate<String> isLost) {
-    siblings.forEach((place, all) -> all.removeIf(value -> isLost.test(place.key)));
+    siblings.forEach((target, all) -> all.removeIf(value -> isLost.test(target.key)));
   }
 
   List<String> keys() {
-    return siblings.keySet().stream().map(Place::key).distinct().toList();
+    return siblings.keySet().stream().map(ModelKey::key).distinct().toList();
   }
 
   /** The model keeps its siblings. */
   void deleteIn(RespSocket torc) {
-    siblings.keySet().forEach(place -> at(place, torc, () -> KvReply.call(torc, "KV.DEL", place.key)));
+    siblings.keySet().forEach(target -> at(target, torc, () -> KvReply.call(torc, "KV.DEL", target.key)));
   }
 
   void assertIsIn(RespSocket torc, String step) {
-    siblings.forEach((place, expected) -> at(place, torc, () -> {
-      var found = (List<?>) KvReply.call(torc, place.command("KV.GET", List.of())).fields().get("siblings");
+    siblings.forEach((target, expected) -> at(target, torc, () -> {
+      var found = (List<?>) KvReply.call(torc, target.command("KV.GET", List.of())).fields().get("siblings");
       var described = found.stream().map(KvReply::of).map(SiblingModel::described).toList();
-      assertThat(essence(place, described)).as("the siblings of %s %s", place, step)
-          .isEqualTo(essence(place, expected));
+      assertThat(essence(target, described)).as("the siblings of %s %s", target, step)
+          .isEqualTo(essence(target, expected));
     }));
   }
 
@@ -134,9 +134,9 @@ final class SiblingModel {
   }
 
   /** A deletion below all values says nothing, and may be reaped. A deletion of a field hides no value. */
-  private static List<String> essence(Place place, List<String> all) {
+  private static List<String> essence(ModelKey target, List<String> all) {
     var kept = new ArrayList<>(all);
-    kept.removeIf(value -> !place.field.isEmpty() && value.equals(DELETION));
+    kept.removeIf(value -> !target.field.isEmpty() && value.equals(DELETION));
     while (!kept.isEmpty() && kept.getLast().equals(DELETION)) {
       kept.removeLast();
     }

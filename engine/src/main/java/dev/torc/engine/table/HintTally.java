@@ -33,15 +33,15 @@ public final class HintTally {
     }
   }
 
-  private record Place(int shard, NodeId owner) implements Comparable<Place> {
+  private record TallyKey(int shard, NodeId owner) implements Comparable<TallyKey> {
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(TallyKey other) {
       int byShard = Integer.compare(shard, other.shard);
       return byShard != 0 ? byShard : owner.compareTo(other.owner);
     }
   }
 
-  private final TreeMap<Place, Part> parts = new TreeMap<>();
+  private final TreeMap<TallyKey, Part> parts = new TreeMap<>();
   /** Null after a change. */
   private List<Owed> owners;
   /** No existing hint began before this time. */
@@ -70,11 +70,11 @@ public final class HintTally {
   }
 
   public synchronized Part part(int shard, NodeId owner) {
-    return parts.getOrDefault(new Place(shard, owner), Part.NONE);
+    return parts.getOrDefault(new TallyKey(shard, owner), Part.NONE);
   }
 
   public synchronized void put(int shard, NodeId owner, Part part) {
-    parts.put(new Place(shard, owner), part);
+    parts.put(new TallyKey(shard, owner), part);
     owners = null;
   }
 
@@ -105,7 +105,7 @@ public final class HintTally {
 
   private TreeMap<NodeId, Part> sums() {
     var sums = new TreeMap<NodeId, Part>();
-    parts.forEach((place, part) -> sums.merge(place.owner(), part,
+    parts.forEach((tallyKey, part) -> sums.merge(tallyKey.owner(), part,
         (a, b) -> a.plus(b.hints(), b.bytes(), b.missedMillis())));
     return sums;
   }
@@ -117,9 +117,9 @@ public final class HintTally {
     try (var all = tables.iterate(Table.META)) {
       for (all.seek(MetaKey.HINTS.bytes()); all.isValid() && MetaKey.startsWith(all.key(), MetaKey.HINTS.bytes()); all
           .next()) {
-        var place = ByteBuffer.wrap(all.key(), MetaKey.HINTS.bytes().length, Short.BYTES + Long.BYTES);
+        var tallyKey = ByteBuffer.wrap(all.key(), MetaKey.HINTS.bytes().length, Short.BYTES + Long.BYTES);
         var part = ByteBuffer.wrap(all.value());
-        parts.put(new Place(place.getShort(), new NodeId(place.getLong())),
+        parts.put(new TallyKey(tallyKey.getShort(), new NodeId(tallyKey.getLong())),
             new Part(part.getLong(), part.getLong(), part.getLong()));
       }
     }

@@ -27,10 +27,12 @@ final class ScriptRun {
     try {
       return new ScriptResult(End.RETURNED, Libraries.reply(code.apply(machine), machine));
     } catch (LuaError error) {
-      var place = machine.placeOfError();
-      machine.memory().checkMessage(place == null ? 0 : place.source().length());
+      var errorLine = machine.lineOfError();
+      machine.memory().checkMessage(errorLine == null ? 0 : errorLine.source().length());
       return ScriptResult.failed(End.RAISED, Libraries.message(error, machine)
-          + (place == null ? "" : " script: " + name + ", on " + place.source() + ":" + place.line() + "."));
+          + (errorLine == null
+              ? ""
+              : " script: " + name + ", on " + errorLine.source() + ":" + errorLine.line() + "."));
     }
   }
 }

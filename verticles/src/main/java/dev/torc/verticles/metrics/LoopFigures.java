@@ -17,7 +17,7 @@ public final class LoopFigures {
   }
 
   /** The figures of one loop. Only that loop writes them. */
-  public static final class Place {
+  public static final class LatestFigures {
     private volatile Figures latest = Figures.NONE;
 
     public void set(Figures figures) {
@@ -25,15 +25,15 @@ public final class LoopFigures {
     }
   }
 
-  private final List<Place> places = new CopyOnWriteArrayList<>();
+  private final List<LatestFigures> loops = new CopyOnWriteArrayList<>();
 
-  public Place register() {
-    var place = new Place();
-    places.add(place);
-    return place;
+  public LatestFigures register() {
+    var loop = new LatestFigures();
+    loops.add(loop);
+    return loop;
   }
 
   long sum(ToLongFunction<Figures> figure) {
-    return places.stream().mapToLong(place -> figure.applyAsLong(place.latest)).sum();
+    return loops.stream().mapToLong(loop -> figure.applyAsLong(loop.latest)).sum();
   }
 }

@@ -4,7 +4,7 @@ import dev.torc.cluster.network.wire.PeerCodec;
 import dev.torc.cluster.network.wire.PeerHello;
 import dev.torc.cluster.network.wire.gossip.GossipCodec;
 import dev.torc.cluster.network.wire.gossip.JoinRequest;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.PeerSettings;
@@ -54,7 +54,7 @@ public final class PeerServer {
   private final PeerLinks links;
   private final Joins joins;
   private final Predicate<NetSocket> needsPassword;
-  private Consumer<MemberClaim> claims = claim -> {};
+  private Consumer<MembershipNotice> notices = notice -> {};
   private BooleanSupplier isInDoubt = () -> false;
   private Predicate<SocketAddress> isStranger = address -> false;
 
@@ -80,9 +80,9 @@ public final class PeerServer {
     this.links = links;
   }
 
-  /** The receiver gets each claim that has the proof which this node demands. */
-  public void onClaim(Consumer<MemberClaim> receiver) {
-    claims = receiver;
+  /** The receiver gets each notice that has the proof which this node demands. */
+  public void onMembershipNotice(Consumer<MembershipNotice> receiver) {
+    notices = receiver;
   }
 
   /**
@@ -158,7 +158,7 @@ public final class PeerServer {
         if (!proof.demand()) {
           throw new MalformedException("it does not prove the cluster key");
         }
-      } else if (StateRequest.begins(message) || JoinRequest.begins(message) || MemberClaim.begins(message)) {
+      } else if (StateRequest.begins(message) || JoinRequest.begins(message) || MembershipNotice.begins(message)) {
         onQuestion(message);
       } else {
         greet(message);
@@ -169,8 +169,9 @@ public final class PeerServer {
       hasAsked = true;
       if (StateRequest.begins(question)) {
         tellState(StateRequest.decode(question));
-      } else if (MemberClaim.begins(question)) {
-        Optional.of(MemberClaim.decode(question)).filter(it -> it.cluster().equals(hello.cluster())).ifPresent(claims);
+      } else if (MembershipNotice.begins(question)) {
+        Optional.of(MembershipNotice.decode(question)).filter(it -> it.cluster().equals(hello.cluster()))
+            .ifPresent(notices);
         proof.answer(new byte[0]);
       } else {
         takeIn(JoinRequest.decode(question));

@@ -9,7 +9,7 @@ import dev.torc.cluster.network.message.GossipMessage;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.wire.gossip.GossipCodec;
 import dev.torc.cluster.network.wire.gossip.JoinRequest;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.AtOnce;
@@ -166,12 +166,12 @@ public final class Inquiry {
   }
 
   /** Returns at once. */
-  public void send(Address node, MemberClaim claim) {
-    Thread.ofVirtual().name("torc-claim").start(() -> {
+  public void send(Address node, MembershipNotice notice) {
+    Thread.ofVirtual().name("torc-membership-notice").start(() -> {
       try {
-        search.tell(node, claim.encode());
+        search.tell(node, notice.encode());
       } catch (IOException | MalformedException unreached) {
-        LOG.debug("{} has not taken a claim: {}", node, unreached.toString());
+        LOG.debug("{} has not taken a membership notice: {}", node, unreached.toString());
       }
     });
   }

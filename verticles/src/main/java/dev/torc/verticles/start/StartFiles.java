@@ -7,7 +7,7 @@ import dev.torc.cluster.membership.start.Directory.Origin;
 import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.cluster.network.message.Member;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.cluster.network.wire.gossip.PolicyCodec;
 import dev.torc.cluster.network.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
@@ -45,7 +45,7 @@ public record StartFiles(Path directory) {
   public static final String TOPOLOGY = "topology";
   private static final Logger LOG = LoggerFactory.getLogger(StartFiles.class);
   private static final String ORIGIN = "torc.origin";
-  private static final String CLAIM = "torc.claim";
+  private static final String MEMBERSHIP_NOTICE = "torc.claim";
   /** Holds the policies of other members until the database has them. */
   private static final String POLICIES = "torc.policies";
   /** Holds the identity of a founder that waits. The other founders may know it, so it outlasts a restart. */
@@ -76,7 +76,7 @@ public record StartFiles(Path directory) {
     var founder = NodeIdentity.intactIn(directory.resolve(FOUNDER)).map(NodeIdentity::id);
     return new Directory(NodeIdentity.intactIn(directory).map(any -> RocksEngine.label(directory)), founder,
         MembersFile.in(directory),
-        RocksEngine.kept(directory, TOPOLOGY).map(TopologyCodec::decodeTopology), origin(), claim(),
+        RocksEngine.kept(directory, TOPOLOGY).map(TopologyCodec::decodeTopology), origin(), notice(),
         LeftFiles.in(directory).isPresent());
   }
 
@@ -86,8 +86,8 @@ public record StartFiles(Path directory) {
         .map(line -> new Origin(Long.parseLong(line.group(2)), line.group(1).equals("founded"))).orElse(Origin.UNKNOWN);
   }
 
-  private Optional<MemberClaim> claim() {
-    return read(CLAIM, MemberClaim::decode);
+  private Optional<MembershipNotice> notice() {
+    return read(MEMBERSHIP_NOTICE, MembershipNotice::decode);
   }
 
   private <T> Optional<T> read(String name, Function<byte[], T> decode) {
@@ -104,9 +104,10 @@ public record StartFiles(Path directory) {
         .getBytes(StandardCharsets.US_ASCII));
   }
 
-  public void keep(MemberClaim claim) {
-    write(CLAIM, claim.encode());
-    LOG.error("{} claims the name and address of this node. This node has stopped serving", claim.claimant());
+  public void keep(MembershipNotice notice) {
+    write(MEMBERSHIP_NOTICE, notice.encode());
+    LOG.error("{} knows the name and address of this node as those of a member. This node has stopped serving",
+        notice.sender());
   }
 
   public void keep(PolicyTable policies) {
@@ -161,7 +162,7 @@ public record StartFiles(Path directory) {
       }
       NodeIdentity.comeBack(directory, former.id(), former.generation(), MembersFile.NAME,
           MembersFile.encode(state.entries().stream().map(it -> it.id().equals(former.id()) ? former : it).toList()));
-      Files.deleteIfExists(directory.resolve(CLAIM));
+      Files.deleteIfExists(directory.resolve(MEMBERSHIP_NOTICE));
     });
     LOG.warn("{} is empty, but {} was a member with this name and address. This node takes over its identity and"
         + " fetches its records from the other replicas", directory, former.id());

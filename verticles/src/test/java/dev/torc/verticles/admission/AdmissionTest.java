@@ -11,8 +11,8 @@ import dev.torc.cluster.network.wire.PeerHello;
 import dev.torc.cluster.network.wire.bytes.FrameQueue;
 import dev.torc.cluster.network.wire.gossip.GossipCodec;
 import dev.torc.cluster.network.wire.gossip.JoinRequest;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
-import dev.torc.cluster.network.wire.gossip.MemberClaim.Named;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice.Named;
 import dev.torc.cluster.network.wire.gossip.StateRequest;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
@@ -71,7 +71,7 @@ class AdmissionTest {
     for (int format = Format.FIRST; format <= Format.CURRENT; format++) {
       for (var first : List.of(new StateRequest("torc", format).encode(),
           new PeerHello("torc", STRANGER.id(), format).encode(),
-          new MemberClaim("torc", 1, 0, Named.of(STRANGER), Named.of(STRANGER), STRANGER.id()).encode(),
+          new MembershipNotice("torc", 1, 0, Named.of(STRANGER), Named.of(STRANGER), STRANGER.id()).encode(),
           new JoinRequest("torc", STRANGER.inFormat(format), "", true).encode())) {
         try (var socket = connect(node)) {
           var demand = framed(Demand.OF_MEMBER.encode());

@@ -75,7 +75,7 @@ class IdentityAtStartTest {
   }
 
   @Test
-  void aFounderWithoutWritesBecomesTheMemberAsWhichItIsClaimed() throws IOException {
+  void aFounderWithoutWritesBecomesTheMemberThatANoticeNames() throws IOException {
     growFromOneAndLoseIt();
     nodes.start("a", GUARD, REPLICAS);
     nodes.start("b", GUARD, REPLICAS, JOIN);
@@ -86,7 +86,7 @@ class IdentityAtStartTest {
   }
 
   @Test
-  void aClaimedFounderWithWritesStopsUntilTheOperatorChooses() throws Exception {
+  void aNotifiedFounderWithWritesStopsUntilTheOperatorChooses() throws Exception {
     growFromOneAndLoseIt();
     var ended = new CompletableFuture<NodeLife.End>();
     var life = OneNode.await(NodeLife.start(nodes.config("a", GUARD, REPLICAS), ended::complete));

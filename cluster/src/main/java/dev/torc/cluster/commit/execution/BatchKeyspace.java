@@ -75,8 +75,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   private record Savepoint(int undos, long bytes, long elements) {}
 
-  private record Placed(int place, KeyElement element) {
-    Placed(Bytes id, KeyElement element) {
+  private record ScannedElement(int place, KeyElement element) {
+    ScannedElement(Bytes id, KeyElement element) {
       this(Key.place(id), element);
     }
   }
@@ -488,19 +488,19 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   public Page<KeyElement> elements(KeyName key, long cursor, int count) {
     var state = state(key);
     int from = (int) cursor & Key.LAST_PLACE;
-    var found = new ArrayList<Placed>();
+    var found = new ArrayList<ScannedElement>();
     int last = state.isCleared() ? Key.LAST_PLACE : from - 1;
     while (last < Key.LAST_PLACE && found.isEmpty()) {
       var seen = part(state, new Selected.Page(state.copy.type, last + 1, Math.max(LEAST_PAGE, count)));
       for (var element : seen.record().elements()) {
         if (!state.layer().changes.containsKey(element.id())) {
-          state.view(element.id(), element.record()).ifPresent(it -> found.add(new Placed(element.id(), it)));
+          state.view(element.id(), element.record()).ifPresent(it -> found.add(new ScannedElement(element.id(), it)));
         }
       }
       last = seen.lastPlace();
     }
     last = Math.min(last,
-        state.layer().byPlace().page(from, Math.max(1, count), (id, it) -> found.add(new Placed(id, it))));
+        state.layer().byPlace().page(from, Math.max(1, count), (id, it) -> found.add(new ScannedElement(id, it))));
     found.sort((one, other) -> Integer.compare(one.place, other.place));
     var items = new ArrayList<KeyElement>(found.size());
     for (int i = 0; i < found.size() && found.get(i).place <= last; i++) {

@@ -67,7 +67,7 @@ final class KeyCopy {
   private final Map<Bytes, StoredRecord> values = new LinkedHashMap<>(0);
 
   /** The live elements; null until a page of the whole copy needs them. */
-  private PlaceIndex<Element> byPlace;
+  private CursorIndex<Element> byPlace;
   /** The same in the order of the last range; null until a range of the whole copy needs them. */
   private Sorted sorted;
   /** For each page that continues a fetched range: how many pages of that range were fetched before. */
@@ -229,7 +229,7 @@ final class KeyCopy {
 
   private StoreAnswer.Seen cut(Selected.Page page) {
     if (byPlace == null) {
-      byPlace = new PlaceIndex<>();
+      byPlace = new CursorIndex<>();
       liveElements().forEach(it -> byPlace.set(it.id(), Optional.of(it)));
     }
     var byId = new TreeMap<Bytes, Element>();

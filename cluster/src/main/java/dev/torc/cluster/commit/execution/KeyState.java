@@ -77,7 +77,7 @@ final class KeyState {
     final NavigableMap<SortPosition, KeyElement> added = new TreeMap<>();
     final NavigableSet<SortPosition> hidden = new TreeSet<>();
     /** The changes that leave an element; null until a page needs them. */
-    private PlaceIndex<KeyElement> byPlace;
+    private CursorIndex<KeyElement> byPlace;
     /** Null until a rank needs them. */
     private WrittenOrders byRank;
     /** Of a hash; null until a field may have expired. */
@@ -98,9 +98,9 @@ final class KeyState {
       this.epoch = epoch;
     }
 
-    PlaceIndex<KeyElement> byPlace() {
+    CursorIndex<KeyElement> byPlace() {
       if (byPlace == null) {
-        byPlace = new PlaceIndex<>();
+        byPlace = new CursorIndex<>();
         changes.forEach((id, change) -> byPlace.set(id, change.now));
       }
       return byPlace;

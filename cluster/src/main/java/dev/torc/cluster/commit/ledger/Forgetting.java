@@ -83,13 +83,13 @@ final class Forgetting {
   }
 
   /**
-   * Until a new disk has claimed all its slots, the former one may return. Its open votes would then decide their
+   * Until a new disk has acquired all its slots, the former one may return. Its open votes would then decide their
    * batches a second time, if the other voters had forgotten the outcomes.
    */
   private long formerMillis() {
     var disk = store.disk();
-    boolean hasAll = disk.claimed().equals(SlotSet.ALL)
-        || disk.claimed().containsAll(store.ring().ranges(store.self()));
+    boolean hasAll = disk.acquired().equals(SlotSet.ALL)
+        || disk.acquired().containsAll(store.ring().ranges(store.self()));
     return hasAll ? 0 : disk.id() + maxSkewMillis;
   }
 

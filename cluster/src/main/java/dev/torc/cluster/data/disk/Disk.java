@@ -18,10 +18,10 @@ import java.util.List;
  * @param id a later disk of a node has a higher one; at least the wall time of its creation, except for the first
  * @param number 0 until the disk has run in a cluster of format 5
  * @param gaps the latest last
- * @param claimed the slots that may have been whole on this disk. The other replicas store a claim before the slot
- *   counts as whole. From then on, the earlier disks of the node are superseded in that slot
+ * @param acquired the slots that may have been whole on this disk. The other replicas store them before they count as
+ *   whole. From then on, the earlier disks of the node are superseded in these slots
  */
-public record Disk(long id, long number, List<Gap> gaps, SlotSet claimed) {
+public record Disk(long id, long number, List<Gap> gaps, SlotSet acquired) {
   /** The disk with which a node was founded, has joined, or has reached format 5. */
   public static final Disk FIRST = new Disk(0, 0, List.of(), SlotSet.ALL);
   public static final int MAX_GAPS = 8;
@@ -45,11 +45,11 @@ public record Disk(long id, long number, List<Gap> gaps, SlotSet claimed) {
     if (isFirstOfRun) {
       all.add(new Gap(number, next));
     }
-    return new Disk(id, next, all.subList(Math.max(0, all.size() - MAX_GAPS), all.size()), claimed);
+    return new Disk(id, next, all.subList(Math.max(0, all.size() - MAX_GAPS), all.size()), acquired);
   }
 
-  public Disk claiming(SlotSet slots) {
-    return new Disk(id, number, gaps, claimed.union(slots));
+  public Disk acquiring(SlotSet slots) {
+    return new Disk(id, number, gaps, acquired.union(slots));
   }
 
   /** What two reports of this disk say together. The result does not depend on their order. */
@@ -58,6 +58,6 @@ public record Disk(long id, long number, List<Gap> gaps, SlotSet claimed) {
       return other.merge(this);
     }
     boolean isForked = gaps.stream().anyMatch(gap -> gap.after < other.number && other.number < gap.before);
-    return isForked ? new Disk(id, FORKED, List.of(), claimed.union(other.claimed)) : claiming(other.claimed);
+    return isForked ? new Disk(id, FORKED, List.of(), acquired.union(other.acquired)) : acquiring(other.acquired);
   }
 }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * The known disks of one member, the latest last.
  *
  * <p>
- * If there are too many, the disk with the fewest claims is dropped, and the next one takes over its claims. So many
+ * If there are too many, the disk with the fewest acquired slots is dropped, and the next one inherits them. So many
  * starts on empty disks do not displace a real one, and a dropped disk is superseded wherever it was whole.
  */
 public record Disks(List<Disk> all) {
@@ -28,9 +28,9 @@ public record Disks(List<Disk> all) {
     var kept = new ArrayList<>(byId.values());
     while (kept.size() > MAX_DISKS) {
       int place = kept.indexOf(kept.subList(0, kept.size() - 1).stream()
-          .min(Comparator.comparingInt(disk -> disk.claimed().size())).orElseThrow());
+          .min(Comparator.comparingInt(disk -> disk.acquired().size())).orElseThrow());
       var dropped = kept.remove(place);
-      kept.set(place, kept.get(place).claiming(dropped.claimed()));
+      kept.set(place, kept.get(place).acquiring(dropped.acquired()));
     }
     return kept;
   }
@@ -66,8 +66,9 @@ public record Disks(List<Disk> all) {
     return hasLaterCopyOf(disk) || hasSuccessorOf(disk);
   }
 
-  /** The slots that later disks have claimed. */
+  /** The slots that later disks have acquired. */
   public SlotSet superseded(Disk disk) {
-    return all.stream().filter(known -> known.id() > disk.id()).map(Disk::claimed).reduce(SlotSet.NONE, SlotSet::union);
+    return all.stream().filter(known -> known.id() > disk.id()).map(Disk::acquired).reduce(SlotSet.NONE,
+        SlotSet::union);
   }
 }

@@ -39,7 +39,7 @@ final class Walk {
   private final int[] starts;
 
   /**
-   * The members are distinct and sorted by id. If two members claim one position, the lower id holds it.
+   * The members are distinct and sorted by id. If two members ask for one position, the lower id holds it.
    *
    * @param wanted how many replicas each data centre is to have
    */

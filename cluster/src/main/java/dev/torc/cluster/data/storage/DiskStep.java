@@ -22,6 +22,6 @@ public sealed interface DiskStep extends StoreStep {
   /** Stores the disks of other members. The answer has all that is known of these members. */
   record Witness(KnownDisks told) implements DiskStep {}
 
-  /** Adds slots to the claims of the node's disk, and stores what its sources know. For a node's own store. */
-  record Claim(SlotSet slots, KnownDisks learned) implements DiskStep {}
+  /** Adds slots to those that the node's disk has acquired, and stores what its sources know. For its own store. */
+  record Acquire(SlotSet slots, KnownDisks learned) implements DiskStep {}
 }

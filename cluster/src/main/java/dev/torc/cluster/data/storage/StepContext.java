@@ -14,7 +14,7 @@ public interface StepContext extends Stamper {
 
   /**
    * The store drops a record with this version. If the slot's actor has written it, the slot gets a new actor. A later
-   * dot of the old one would claim that its write has seen the dropped ones.
+   * dot of the old one would imply that its write has seen the dropped ones.
    */
   void retireActor(int slot, VersionVector dropped);
 

@@ -3,7 +3,7 @@ package dev.torc.cluster.data.storage;
 import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.cluster.data.storage.StoreAnswer.Before;
-import dev.torc.cluster.data.storage.element.PlaceRange;
+import dev.torc.cluster.data.storage.element.CursorRange;
 import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.cluster.data.storage.element.Summary;
 import dev.torc.cluster.data.storage.slot.ScanPoint;
@@ -260,7 +260,7 @@ public sealed interface StoreStep
    * Divides a range of places evenly, and sums up the live elements of each part as a {@link Summary} does. Answered
    * with {@link StoreAnswer.ElementSums}.
    */
-  record SumElements(Key key, ValueType type, PlaceRange range, int parts) implements StoreStep {
+  record SumElements(Key key, ValueType type, CursorRange range, int parts) implements StoreStep {
 
     public static final int MOST_PARTS = 256;
 

@@ -53,7 +53,7 @@ public record Causality(Optional<Context> context, Context seen, boolean latestO
   }
 
   /**
-   * Whether a replica with this version has seen the single dots. If it has not, its write would claim more than the
+   * Whether a replica with this version has seen the single dots. If it has not, its write would cover more than the
    * replica knows.
    */
   public boolean isWithin(VersionVector held) {

@@ -431,7 +431,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   }
 
   /**
-   * What a reader of an element has seen. A write that claimed to have seen a hidden value would remove it.
+   * What a reader of an element has seen. A write whose context covered a hidden value would remove it.
    *
    * @param deleted as the key's record says it
    */

@@ -3,7 +3,7 @@ package dev.torc.cluster.data.version;
 import java.util.Arrays;
 
 /**
- * What a replica has seen of a key: the highest HLC of each actor. The entry {@code a → n} claims that every dot of
+ * What a replica has seen of a key: the highest HLC of each actor. The entry {@code a → n} means that every dot of
  * {@code a} up to {@code n} was seen. So a replica that may have lost such a dot must never stamp a write as {@code a}
  * again. Immutable, and sorted by actor, so that equal vectors have equal bytes.
  *

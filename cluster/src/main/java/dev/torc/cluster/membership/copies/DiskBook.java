@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Performs the {@link DiskStep}s of one process, on one thread. All steps that wait share one write. A number or a
- * claim leaves the node only after that write. What peers report never changes the node's own disk.
+ * newly acquired slot leaves the node only after that write. What peers report never changes the node's own disk.
  */
 public final class DiskBook {
   private static final StoreAnswer UNSTORED = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
@@ -56,9 +56,9 @@ public final class DiskBook {
     for (var step : steps) {
       if (step instanceof DiskStep.Witness witness) {
         known = known.merge(witness.told());
-      } else if (step instanceof DiskStep.Claim claim) {
-        known = known.merge(claim.learned());
-        own = own.claiming(claim.slots());
+      } else if (step instanceof DiskStep.Acquire acquire) {
+        known = known.merge(acquire.learned());
+        own = own.acquiring(acquire.slots());
       }
     }
     var next = known.only(member -> ring.topology().map(it -> it.hasMember(member)).orElse(true))

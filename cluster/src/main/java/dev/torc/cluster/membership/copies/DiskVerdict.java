@@ -22,9 +22,9 @@ import java.util.stream.Stream;
  *
  * <p>
  * One answer can prove that it is not. But an answer that knows nothing later proves little: the member may have an
- * empty disk, or an older copy. So such an answer counts only for slots that the member's own disk has claimed, and not
- * at all if another report or the directory outdates that disk. A member learns what the other replicas know before it
- * claims a slot.
+ * empty disk, or an older copy. So such an answer counts only for slots that the member's own disk has acquired, and
+ * not at all if another report or the directory outdates that disk. A member learns what the other replicas know before
+ * it acquires a slot.
  *
  * <p>
  * Until the cluster has format 5, no disks are known. Then a later generation makes the directory an older copy.
@@ -60,7 +60,7 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
     boolean isOutlived = generation > own.generation() || laterLife.isPresent() || known.hasSuccessorOf(disk);
     var kind = Kind.UNCONFIRMED;
     var salvaged = SlotSet.NONE;
-    // Without a number, the disk is from a time in which its successors stored no claims.
+    // Without a number, the disk is from a time in which its successors stored no acquired slots.
     if (known.hasLaterCopyOf(disk) || isOutlived && disk.number() == 0) {
       kind = Kind.OLDER_COPY;
     } else if (isOutlived && !ring.isEmpty()) {
@@ -112,17 +112,17 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
         return true;
       }
       var disk = current.get(answer.disks().get().from());
-      return disk != null && !disk.claimed().isEmpty() || haveAnswered(answer.entries().stream()
+      return disk != null && !disk.acquired().isEmpty() || haveAnswered(answer.entries().stream()
           .filter(entry -> entry.state() == MemberState.NORMAL).map(Member::id).toList(), ring);
     }
 
     /**
-     * A majority of the other owners stores each claim. So half of them know all claims. If no other disk is known, the
-     * later generation may be that of a later copy, and any one owner may know its number.
+     * A majority of the other owners stores each acquired slot. So half of them know all such slots. If no other disk
+     * is known, the later generation may be that of a later copy, and any one owner may know its number.
      */
     private boolean areEnough(int slot, Ring ring, boolean hasSuccessor) {
       var others = ring.preferenceList(slot).owned().filtered(node -> !node.equals(self)).nodes();
-      long knowing = others.stream().map(current::get).filter(disk -> disk != null && disk.claimed().contains(slot))
+      long knowing = others.stream().map(current::get).filter(disk -> disk != null && disk.acquired().contains(slot))
           .count();
       return hasSuccessor && 2 * knowing >= others.size() || haveAnswered(others, ring);
     }

@@ -6,7 +6,7 @@ import dev.torc.cluster.data.ring.Topology;
 import dev.torc.cluster.membership.copies.DirectoryLabel;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberState;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -17,11 +17,11 @@ import java.util.stream.IntStream;
  * @param label empty if the directory has no lasting identity, or if that file is damaged
  * @param founder the id under which the node looks for other founders, until it has a lasting identity
  * @param members empty until the node has joined, or has published its set of founders
- * @param claim by which another cluster, or the original of this copy, has ended the node's work
+ * @param notice by which another cluster, or the original of this copy, has ended the node's work
  * @param hasLeft whether it holds the files of a node that has left its cluster
  */
 public record Directory(Optional<DirectoryLabel> label, Optional<NodeId> founder, List<Member> members,
-    Optional<Topology> topology, Origin origin, Optional<MemberClaim> claim, boolean hasLeft) {
+    Optional<Topology> topology, Origin origin, Optional<MembershipNotice> notice, boolean hasLeft) {
 
   public static final Directory EMPTY = new Directory(Optional.empty(), Optional.empty(), List.of(), Optional.empty(),
       Origin.UNKNOWN, Optional.empty(), false);

@@ -15,8 +15,8 @@ import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberDigest;
 import dev.torc.cluster.network.message.MemberState;
 import dev.torc.cluster.network.wire.gossip.JoinRequest;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
-import dev.torc.cluster.network.wire.gossip.MemberClaim.Named;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice.Named;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -40,8 +40,8 @@ import java.util.stream.Stream;
  * <li>A cluster's id is the digest of its founders. A member ignores the answers of other clusters.
  * <li>Files are set aside as removed only for an epoch that is later than the directory's own.
  * <li>Silence decides nothing. A node that is to join waits, and a member runs in doubt without sending gossip.
- * <li>Founders cannot wait for members that may not exist. So members claim each peer that they do not hear, and a
- * founder of a younger cluster gives way.
+ * <li>Founders cannot wait for members that may not exist. So members send a {@link MembershipNotice} to each peer that
+ * they do not hear, and a founder of a younger cluster gives way.
  * <li>Of two processes with one identity, the one that never left stays. An empty directory takes an identity only
  * after its process has ended.
  * <li>A node gets the policies before it acts as a member, because they say which slots it holds.
@@ -60,9 +60,9 @@ public final class Start {
   private static final int ROUNDS_AFTER_REFUSAL = 10;
   /** Founders change their keys while they meet. So a running node accepts the refusal of its key only after this. */
   private static final int KEY_REFUSALS = 3;
-  private static final int ROUNDS_PER_CLAIM = 5;
-  /** About so many members claim a silent peer each time, however large the cluster is. */
-  private static final int CLAIMANTS = 4;
+  private static final int ROUNDS_PER_NOTICE = 5;
+  /** About so many members notify a silent peer each time, however large the cluster is. */
+  private static final int NOTICE_SENDERS = 4;
 
   private final StartConfig config;
   private final RandomGenerator random;
@@ -114,8 +114,8 @@ public final class Start {
   public List<StartEffect> onTick(List<Member> members, Predicate<NodeId> isAlive, Moment now) {
     if (!hasEnded && now.steadyMillis() >= nextRoundMillis) {
       nextRoundMillis = now.steadyMillis() + ROUND_MILLIS;
-      if (++rounds % ROUNDS_PER_CLAIM == 0) {
-        claimSilentPeer(members, isAlive);
+      if (++rounds % ROUNDS_PER_NOTICE == 0) {
+        notifySilentPeer(members, isAlive);
       }
       if (!isSettled) {
         effects.add(new StartEffect.Read());
@@ -171,10 +171,10 @@ public final class Start {
     }
   }
 
-  /** @param holdsWrites whether the database of a claimed node, or of one without a cluster, holds a write */
+  /** @param holdsWrites whether the database of a notified node, or of one without a cluster, holds a write */
   public List<StartEffect> onWrites(boolean holdsWrites) {
     if (holdsWrites && isOfYoungerCluster()) {
-      fail(bothClusters(directory.claim().orElseThrow()));
+      fail(bothClusters(directory.notice().orElseThrow()));
     } else if (holdsWrites) {
       // Only a member that knows this node can take it further.
       refusal = refusal.or(() -> Optional.of("the data directory holds records, but no identity of a node named "
@@ -192,7 +192,7 @@ public final class Start {
   private void ask() {
     var nodes = new LinkedHashSet<>(config.seeds());
     directory.others().forEach(member -> nodes.add(Address.of(member)));
-    directory.claim().ifPresent(claim -> nodes.add(address(claim.claimant())));
+    directory.notice().ifPresent(notice -> nodes.add(address(notice.sender())));
     nodes.addAll(heardOf);
     var self = directory.self().filter(any -> !role.equals(Optional.of(Role.FOUNDER)));
     // The own address of a cloned machine leads to its original.
@@ -220,7 +220,7 @@ public final class Start {
 
   private void judgeAsNew(Answers all, Moment now) {
     var members = all.where(answer -> answer.cluster() != 0
-        && directory.claim().filter(claim -> claim.founders() != answer.cluster()).isEmpty());
+        && directory.notice().filter(notice -> notice.founders() != answer.cluster()).isEmpty());
     // A seed may have missed the node's join, or its last runs. So all members are asked.
     if (heardOf.addAll(members.entries().map(Address::of).filter(it -> !it.equals(config.address())).toList())) {
       effects.add(new StartEffect.Read());
@@ -231,7 +231,7 @@ public final class Start {
     var wildcard = members.entries().filter(it -> Address.isWildcard(it.host())
         && members.all().stream().anyMatch(answer -> answer.isFrom(it.id()))).findFirst();
     isAddressTaken &= all.all().stream().noneMatch(it -> it.from().equals(config.address()) && it.isNew());
-    if (refusal.isEmpty() && directory.claim().isEmpty() && directory.label().isEmpty()
+    if (refusal.isEmpty() && directory.notice().isEmpty() && directory.label().isEmpty()
         && restoring.filter(it -> it.isPossible(members)).isPresent()) {
       restore(restoring.get().next(all));
     } else if (knowing.size() == 1) {
@@ -383,10 +383,11 @@ public final class Start {
 
   /** No member has answered. */
   private void begin(Moment now) {
-    if (directory.claim().isPresent()) {
-      var claim = directory.claim().orElseThrow();
-      hold(claim.claimant() + " has claimed it as a member, and does not answer now. If the cluster "
-          + Long.toHexString(claim.founders()) + " is gone for good, delete the file torc.claim and restart this node");
+    if (directory.notice().isPresent()) {
+      var notice = directory.notice().orElseThrow();
+      hold(notice.sender() + " knows it as a member, and does not answer now. If the cluster "
+          + Long.toHexString(notice.founders())
+          + " is gone for good, delete the file torc.claim and restart this node");
     } else if (config.joins() && heardOf.stream().allMatch(config.address()::equals)) {
       fail("torc.cluster.seeds names no node of the cluster to join");
     } else if (config.joins() || isSuccessor) {
@@ -458,8 +459,8 @@ public final class Start {
    */
   private boolean yieldsToTwin(Optional<Member> twin, Optional<Member> known) {
     var latest = known.orElse(self());
-    var original = directory.claim().filter(claim -> claim.claimantId().equals(label.id()))
-        .map(claim -> address(claim.claimant()));
+    var original = directory.notice().filter(notice -> notice.senderId().equals(label.id()))
+        .map(notice -> address(notice.sender()));
     if (Address.of(latest).equals(config.address()) && !(original.isPresent() && twin.isPresent())) {
       return false;
     }
@@ -467,7 +468,7 @@ public final class Start {
     // A copy that is started again becomes a member if the original is just reopening, and does not answer.
     if (twin.isPresent() && neverLeft && !twin.map(Address::of).equals(original)) {
       report("another process runs as this node at " + Address.of(twin.get()) + ". That one must stop");
-      claim(twin.get());
+      sendNotice(twin.get());
     } else if (twin.isPresent()) {
       failAsCopy(Address.of(twin.get()));
     }
@@ -547,44 +548,44 @@ public final class Start {
     return taken();
   }
 
-  // Claims.
+  // Membership notices.
 
-  private void claimSilentPeer(List<Member> members, Predicate<NodeId> isAlive) {
+  private void notifySilentPeer(List<Member> members, Predicate<NodeId> isAlive) {
     var silent = members.stream().filter(it -> it.state() != MemberState.LEFT && !isAlive.test(it.id())).toList();
-    if (!silent.isEmpty() && directory.isFormed() && random.nextInt(members.size()) < CLAIMANTS * silent.size()) {
-      claim(silent.get(random.nextInt(silent.size())));
+    if (!silent.isEmpty() && directory.isFormed() && random.nextInt(members.size()) < NOTICE_SENDERS * silent.size()) {
+      sendNotice(silent.get(random.nextInt(silent.size())));
     }
   }
 
-  private void claim(Member member) {
-    effects.add(new StartEffect.SendClaim(Address.of(member),
-        new MemberClaim(config.cluster(), directory.cluster(), directory.origin().sinceMillis(), Named.of(member),
+  private void sendNotice(Member member) {
+    effects.add(new StartEffect.SendNotice(Address.of(member),
+        new MembershipNotice(config.cluster(), directory.cluster(), directory.origin().sinceMillis(), Named.of(member),
             new Named(config.name(), config.address().host(), config.address().port()), self().id())));
   }
 
   /**
-   * A claim has arrived with its proof. A node cannot tell a founding from a missing volume, but the members can. Their
-   * cluster is at least as old as the claimant's directory. So two clusters never both give way.
+   * A notice has arrived with its proof. A node cannot tell a founding from a missing volume, but the members can.
+   * Their cluster is at least as old as the sender's directory. So two clusters never both give way.
    */
-  public List<StartEffect> onClaim(MemberClaim claim) {
-    if (hasEnded || role.isEmpty() || !claim.claimed().name().equals(config.name())
-        || !address(claim.claimed()).equals(config.address())) {
+  public List<StartEffect> onMembershipNotice(MembershipNotice notice) {
+    if (hasEnded || role.isEmpty() || !notice.receiver().name().equals(config.name())
+        || !address(notice.receiver()).equals(config.address())) {
       return List.of();
     }
     var origin = directory.origin();
-    var claimant = address(claim.claimant());
-    if (!isSettled && (!directory.isFormed() || claim.founders() == directory.cluster())) {
-      heardOf.add(claimant);
-    } else if (claim.founders() == directory.cluster()) {
-      if (claim.claimantId().equals(self().id()) && !claimant.equals(config.address())) {
+    var sender = address(notice.sender());
+    if (!isSettled && (!directory.isFormed() || notice.founders() == directory.cluster())) {
+      heardOf.add(sender);
+    } else if (notice.founders() == directory.cluster()) {
+      if (notice.senderId().equals(self().id()) && !sender.equals(config.address())) {
         // Otherwise a service manager would bring the copy back before its heartbeats count as ended.
         close();
-        effects.add(new StartEffect.KeepClaim(claim));
-        failAsCopy(claimant);
+        effects.add(new StartEffect.KeepNotice(notice));
+        failAsCopy(sender);
       }
-    } else if (origin.isFounder() && claim.sinceMillis() < origin.sinceMillis()) {
+    } else if (origin.isFounder() && notice.sinceMillis() < origin.sinceMillis()) {
       close();
-      effects.add(new StartEffect.KeepClaim(claim));
+      effects.add(new StartEffect.KeepNotice(notice));
       return startAgain();
     }
     return taken();
@@ -592,13 +593,13 @@ public final class Start {
 
   private boolean isOfYoungerCluster() {
     return directory.cluster() != 0
-        && directory.claim().filter(claim -> claim.founders() != directory.cluster()).isPresent();
+        && directory.notice().filter(notice -> notice.founders() != directory.cluster()).isPresent();
   }
 
-  private String bothClusters(MemberClaim claim) {
+  private String bothClusters(MembershipNotice notice) {
     return "this node has founded the cluster " + Long.toHexString(directory.cluster()) + " on an empty directory, and"
-        + " has accepted writes there. But " + claim.claimant() + " knows it as a member of the older cluster "
-        + Long.toHexString(claim.founders()) + ". To return to the older cluster without these writes, start this node"
+        + " has accepted writes there. But " + notice.sender() + " knows it as a member of the older cluster "
+        + Long.toHexString(notice.founders()) + ". To return to the older cluster without these writes, start this node"
         + " on its former volume or on an empty directory, with a member in torc.cluster.seeds. To keep the new"
         + " cluster, stop all nodes of the older one, and delete the file torc.claim in the data directory";
   }

@@ -7,7 +7,7 @@ import dev.torc.cluster.membership.copies.DiskVerdict;
 import dev.torc.cluster.membership.gossip.Address;
 import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.cluster.network.message.Member;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,12 +34,12 @@ public sealed interface StartEffect {
   /** Make the node's identity a lasting one, ask this member to take it in, and call {@link Start#onJoinAnswer}. */
   record Join(Address member) implements StartEffect {}
 
-  /** Send the claim with the proof that the receiver demands. A failure needs no report. */
-  record SendClaim(Address to, MemberClaim claim) implements StartEffect {}
+  /** Send the notice with the proof that the receiver demands. A failure needs no report. */
+  record SendNotice(Address to, MembershipNotice notice) implements StartEffect {}
 
   record KeepOrigin(Directory.Origin origin) implements StartEffect {}
 
-  record KeepClaim(MemberClaim claim) implements StartEffect {}
+  record KeepNotice(MembershipNotice notice) implements StartEffect {}
 
   /** Merge these into the policies of the running node. If none runs, keep them for the next member that does. */
   record KeepPolicies(PolicyTable policies) implements StartEffect {}
@@ -47,7 +47,7 @@ public sealed interface StartEffect {
   /** Write the identity of this entry, and keep the database. */
   record RestoreIdentity(Member self) implements StartEffect {}
 
-  /** Set the database aside, and make the directory an empty disk of this member. Its claim is settled then. */
+  /** Set the database aside, and make the directory an empty disk of this member. Its notice is settled then. */
   record TakeOver(Member former, State state) implements StartEffect {}
 
   /**
@@ -67,7 +67,7 @@ public sealed interface StartEffect {
   /** Set the database aside as the verdict says. */
   record Supersede(DiskVerdict verdict) implements StartEffect {}
 
-  /** Set the files of a cluster without writes aside. The claim stays. */
+  /** Set the files of a cluster without writes aside. The notice stays. */
   record Abandon() implements StartEffect {}
 
   /** Set all files aside, because the node is no member any more. */

@@ -48,8 +48,9 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
   /** This takes milliseconds. */
   public static Tolerance of(Ring ring, Level read, Level write) {
     var layout = Layout.of(ring);
-    var zones = new Domains(layout, place -> ring.hasDataCenters() ? place.center + "/" + place.zone : place.zone);
-    var centers = new Domains(layout, Place::center);
+    var zones = new Domains(layout,
+        location -> ring.hasDataCenters() ? location.center + "/" + location.zone : location.zone);
+    var centers = new Domains(layout, Location::center);
     return new Tolerance(zones.losses(read, write), centers.losses(read, write), warning(centers, read));
   }
 
@@ -95,36 +96,36 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
         : String.join(", ", names.subList(0, MAX_NAMES)) + " or one of " + (names.size() - MAX_NAMES) + " more";
   }
 
-  private record Place(String center, String zone) {}
+  private record Location(String center, String zone) {}
 
-  /** @param ownerSets the places of the owners of a slot. Most slots have the same ones as many others */
-  private record Layout(List<Place> nodes, Set<List<Place>> ownerSets) {
+  /** @param ownerSets the locations of the owners of a slot. Most slots have the same ones as many others */
+  private record Layout(List<Location> nodes, Set<List<Location>> ownerSets) {
     private static Layout of(Ring ring) {
-      var places = new TreeMap<NodeId, Place>();
-      ring.members().forEach(member -> places.put(member.id(), new Place(member.dataCenter(), member.zone())));
-      var order = Comparator.comparing(Place::center).thenComparing(Place::zone);
-      var ownerSets = new LinkedHashSet<List<Place>>();
+      var locations = new TreeMap<NodeId, Location>();
+      ring.members().forEach(member -> locations.put(member.id(), new Location(member.dataCenter(), member.zone())));
+      var order = Comparator.comparing(Location::center).thenComparing(Location::zone);
+      var ownerSets = new LinkedHashSet<List<Location>>();
       ring.ranges().forEach(range -> ownerSets.add(ring.preferenceList(range.from()).owned().nodes().stream()
-          .filter(places::containsKey).map(places::get).sorted(order).toList()));
-      return new Layout(List.copyOf(places.values()), ownerSets);
+          .filter(locations::containsKey).map(locations::get).sorted(order).toList()));
+      return new Layout(List.copyOf(locations.values()), ownerSets);
     }
   }
 
   /** The nodes by their zones, or by their data centres. */
   private static final class Domains {
     private final Layout layout;
-    private final Function<Place, String> name;
+    private final Function<Location, String> name;
     private final TreeMap<String, Long> sizes;
     private final TreeMap<String, Long> centerSizes;
 
-    private Domains(Layout layout, Function<Place, String> name) {
+    private Domains(Layout layout, Function<Location, String> name) {
       this.layout = layout;
       this.name = name;
       this.sizes = sizes(layout.nodes, name);
-      this.centerSizes = sizes(layout.nodes, Place::center);
+      this.centerSizes = sizes(layout.nodes, Location::center);
     }
 
-    private static TreeMap<String, Long> sizes(List<Place> nodes, Function<Place, String> name) {
+    private static TreeMap<String, Long> sizes(List<Location> nodes, Function<Location, String> name) {
       var sizes = new TreeMap<String, Long>();
       nodes.forEach(node -> sizes.merge(name.apply(node), 1L, Long::sum));
       return sizes;
@@ -153,7 +154,7 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
     }
 
     /** Whether the level is reached without all nodes that share their domain with the lost one. */
-    private boolean isReached(Level level, boolean withFallbacks, List<Place> owners, Place lost) {
+    private boolean isReached(Level level, boolean withFallbacks, List<Location> owners, Location lost) {
       var domain = name.apply(lost);
       var left = owners.stream().filter(owner -> !name.apply(owner).equals(domain)).toList();
       if (left.isEmpty()) {
@@ -172,8 +173,8 @@ public record Tolerance(Losses zones, Losses dataCenters, Optional<String> warni
       return answers >= level.required(owners.size());
     }
 
-    private static int countIn(String center, List<Place> places) {
-      return (int) places.stream().filter(place -> place.center.equals(center)).count();
+    private static int countIn(String center, List<Location> locations) {
+      return (int) locations.stream().filter(location -> location.center.equals(center)).count();
     }
   }
 }

@@ -25,7 +25,7 @@ import dev.torc.cluster.data.storage.StoreAnswer.Before;
 import dev.torc.cluster.data.storage.StoreStep;
 import dev.torc.cluster.data.storage.TreeAnswer;
 import dev.torc.cluster.data.storage.TreeStep;
-import dev.torc.cluster.data.storage.element.PlaceRange;
+import dev.torc.cluster.data.storage.element.CursorRange;
 import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.cluster.data.version.Outlines;
@@ -163,7 +163,7 @@ final class StepCodec {
       case BatchStep it -> BatchCodec.write(it, out.u8(OF_BATCH));
       case DiskStep.Raise raise -> out.u8(RAISE).bool(raise.isSynced());
       case DiskStep.Witness witness -> DiskCodec.write(witness.told(), out.u8(WITNESS));
-      case DiskStep.Claim claim -> throw new IllegalArgumentException("a claim is for a node's own store");
+      case DiskStep.Acquire _ -> throw new IllegalArgumentException("an Acquire is for a node's own store");
       case EpochStep it -> write(it.step(), out.u8(AT_EPOCH).i64(it.epoch()));
       case StoreStep.Commit commit -> throw new IllegalArgumentException("a commit is for a node's own store");
       case StoreStep.Put put -> throw new IllegalArgumentException("a put is for a node's own store");
@@ -181,7 +181,7 @@ final class StepCodec {
       case FETCH_RANGE -> new StoreStep.FetchRange(Key.read(in), SurveyCodec.readRange(in));
       case LOOK -> new StoreStep.Look(Key.read(in), SurveyCodec.readSelected(in));
       case ELEMENT_SUMS -> new StoreStep.SumElements(Key.read(in), in.oneOf(ValueType.values()),
-          new PlaceRange(in.intVarint(), in.intVarint()), in.intVarint());
+          new CursorRange(in.intVarint(), in.intVarint()), in.intVarint());
       case LENT_DOT -> new LendStep(Key.read(in), in.i64());
       case LENT_ACTOR -> new LoanStep.Take(Key.read(in), in.i64(), readIds(in));
       case RETURNED_ACTOR -> new LoanStep.Return(Key.read(in), in.i64());

@@ -49,10 +49,11 @@ public final class BlockedClients {
   static final int FEW_KEYS = 16;
   /** A client renews its precedence after each attempt, so at least once a second. */
   private static final long PRECEDENCE_MILLIS = 1_500;
-  private static final Comparator<Place> OLDEST_FIRST = Comparator.<Place>comparingLong(place -> place.sinceMicros)
-      .thenComparingLong(place -> place.number);
+  private static final Comparator<KeyWaiter> OLDEST_FIRST = Comparator
+      .<KeyWaiter>comparingLong(waiter -> waiter.sinceMicros)
+      .thenComparingLong(waiter -> waiter.number);
 
-  /** The event loops of a node share its blocked clients and their places. One loop uses them at a time. */
+  /** The event loops of a node share its blocked clients and their lines. One loop uses them at a time. */
   public interface Shared {
     /** As {@link BlockedClients#isAwaited}, without a wait for other loops. */
     boolean isAwaited();
@@ -69,7 +70,7 @@ public final class BlockedClients {
 
   /** A command that waits. Its methods are called on any thread. */
   public interface Command {
-    /** These keys may have an element. {@link Place#onNothing} or {@link Place#leave} must follow. */
+    /** These keys may have an element. {@link KeyWaiter#onNothing} or {@link KeyWaiter#leave} must follow. */
     void onElements(List<Key> some);
 
     /** Ends the command with this error. Without one, it ends as after its time. */
@@ -86,21 +87,21 @@ public final class BlockedClients {
     }
   }
 
-  /** The lines of each key, by {@link Place#line}. */
-  private final Map<Key, Map<Object, Set<Place>>> waiting = new LinkedHashMap<>();
-  private final Map<Long, Place> clients = new LinkedHashMap<>();
+  /** The lines of each key, by {@link KeyWaiter#line}. */
+  private final Map<Key, Map<Object, Set<KeyWaiter>>> waiting = new LinkedHashMap<>();
+  private final Map<Long, KeyWaiter> clients = new LinkedHashMap<>();
   /** Until when another node has clients that wait for the key, in steady time. */
   private final Map<Key, Map<NodeId, Long>> others = new LinkedHashMap<>();
   /** The commands that have waited and now try again, by each of their keys. */
-  private final Map<Key, Set<Place>> woken = new LinkedHashMap<>();
-  private final Map<RemoteClient, RemotePlace> remote = new LinkedHashMap<>();
+  private final Map<Key, Set<KeyWaiter>> woken = new LinkedHashMap<>();
+  private final Map<RemoteClient, RemoteWaiter> remote = new LinkedHashMap<>();
   private final StreamReaders readers = new StreamReaders();
   private long latestMicros;
   private long entered;
 
   private record RemoteClient(NodeId node, long client) {}
 
-  private record RemotePlace(Place place, long untilMillis) {}
+  private record RemoteWaiter(KeyWaiter waiter, long untilMillis) {}
 
   /** A command of another node, which gets the notices of elements itself. */
   private record RemoteCommand(Optional<Bytes> group) implements Command {
@@ -128,13 +129,13 @@ public final class BlockedClients {
   }
 
   /** A command in the lines of its keys. */
-  public final class Place {
+  public final class KeyWaiter {
     private final long client;
     private final List<Key> keys;
     private final long sinceMicros;
     private final long number = entered++;
     private final Command command;
-    /** Its group; else the place itself. */
+    /** Its group; else the waiter itself. */
     private final Object line;
     /** Those that wait for the present attempt, and for the next one. */
     private Set<Writer> writers = new LinkedHashSet<>(0);
@@ -154,7 +155,7 @@ public final class BlockedClients {
     private List<Key> tried = new ArrayList<>();
     private List<Key> missed = new ArrayList<>();
 
-    private Place(long client, List<Key> keys, long sinceMicros, Command command) {
+    private KeyWaiter(long client, List<Key> keys, long sinceMicros, Command command) {
       this.sinceMicros = sinceMicros;
       this.client = client;
       this.keys = keys;
@@ -169,7 +170,7 @@ public final class BlockedClients {
     public boolean followsIdleOnes() {
       for (var key : keys) {
         var rivals = waiting.get(key).get(line);
-        if (!(isSelective ? rivals.stream().anyMatch(Place::isIdle) : rivals.iterator().next().isIdle())) {
+        if (!(isSelective ? rivals.stream().anyMatch(KeyWaiter::isIdle) : rivals.iterator().next().isIdle())) {
           return false;
         }
       }
@@ -232,9 +233,9 @@ public final class BlockedClients {
       keys.forEach(key -> removeFrom(woken, key));
     }
 
-    private <N> void removeFrom(Map<N, Set<Place>> lines, N name) {
-      var places = lines.get(name);
-      if (places != null && places.remove(this) && places.isEmpty()) {
+    private <N> void removeFrom(Map<N, Set<KeyWaiter>> lines, N name) {
+      var waiters = lines.get(name);
+      if (waiters != null && waiters.remove(this) && waiters.isEmpty()) {
         lines.remove(name);
       }
     }
@@ -249,11 +250,11 @@ public final class BlockedClients {
     /** A push of many elements has one notice. So the number of woken clients doubles while they find more. */
     private void passOnRest(Key key) {
       var idle = waiting.getOrDefault(key, Collections.emptyMap()).getOrDefault(line, Collections.emptySet()).stream()
-          .filter(place -> !place.isTrying && !(place.command instanceof RemoteCommand))
+          .filter(waiter -> !waiter.isTrying && !(waiter.command instanceof RemoteCommand))
           .limit(isForRest ? 2 : 1).toList();
-      for (var place : idle) {
-        place.isForRest = true;
-        place.wake(key);
+      for (var waiter : idle) {
+        waiter.isForRest = true;
+        waiter.wake(key);
       }
       if (idle.isEmpty()) {
         passOn(key);
@@ -312,11 +313,11 @@ public final class BlockedClients {
    * @param keys without duplicates. The command is trying them now
    * @param nowMicros wall time
    */
-  public Place enter(long client, List<Key> keys, long nowMicros, Command command) {
+  public KeyWaiter enter(long client, List<Key> keys, long nowMicros, Command command) {
     latestMicros = Math.max(latestMicros, nowMicros);
-    var place = new Place(client, keys, latestMicros, command);
-    clients.put(client, place);
-    return place;
+    var waiter = new KeyWaiter(client, keys, latestMicros, command);
+    clients.put(client, waiter);
+    return waiter;
   }
 
   public StreamReaders readers() {
@@ -333,15 +334,15 @@ public final class BlockedClients {
     waiting.getOrDefault(key, Collections.emptyMap()).values().forEach(line -> wakeOne(line, key));
   }
 
-  private static void wakeOne(Set<Place> line, Key key) {
+  private static void wakeOne(Set<KeyWaiter> line, Key key) {
     var first = line.iterator().next();
     if (first.defers(key)) {
       first.missed.add(key);
       return;
     }
-    for (var place : line) {
-      if (!place.isTrying) {
-        place.wake(key);
+    for (var waiter : line) {
+      if (!waiter.isTrying) {
+        waiter.wake(key);
         return;
       }
     }
@@ -350,8 +351,8 @@ public final class BlockedClients {
     }
   }
 
-  private static Optional<Place> firstLocal(Set<Place> line, Predicate<Place> among) {
-    return line.stream().filter(place -> !(place.command instanceof RemoteCommand)).filter(among).findFirst();
+  private static Optional<KeyWaiter> firstLocal(Set<KeyWaiter> line, Predicate<KeyWaiter> among) {
+    return line.stream().filter(waiter -> !(waiter.command instanceof RemoteCommand)).filter(among).findFirst();
   }
 
   /**
@@ -360,7 +361,7 @@ public final class BlockedClients {
    */
   public void poll(Key key) {
     for (var line : waiting.getOrDefault(key, Collections.emptyMap()).values()) {
-      firstLocal(line, place -> !place.isSelective || place.tried.isEmpty()).or(() -> firstLocal(line, any -> true))
+      firstLocal(line, waiter -> !waiter.isSelective || waiter.tried.isEmpty()).or(() -> firstLocal(line, any -> true))
           .ifPresent(first -> {
             first.polled.add(key);
             if (!first.isTrying) {
@@ -385,13 +386,13 @@ public final class BlockedClients {
   /** A command of another node may make no attempt, because an older one there takes the element. */
   private void await(Writer writer, List<Key> keys) {
     for (var key : keys) {
-      for (var place : woken.getOrDefault(key, Collections.emptySet())) {
-        if (place.command instanceof RemoteCommand) {
+      for (var waiter : woken.getOrDefault(key, Collections.emptySet())) {
+        if (waiter.command instanceof RemoteCommand) {
           continue;
         }
-        boolean isAdded = place.missed.contains(key)
-            ? place.laterWriters.add(writer)
-            : place.tried.contains(key) && place.writers.add(writer);
+        boolean isAdded = waiter.missed.contains(key)
+            ? waiter.laterWriters.add(writer)
+            : waiter.tried.contains(key) && waiter.writers.add(writer);
         writer.attempts += isAdded ? 1 : 0;
       }
     }
@@ -406,12 +407,12 @@ public final class BlockedClients {
   /** A client of another node has ended an attempt. It waits on, unless it names no keys. */
   public void onPrecedence(NodeId node, Precedence precedence, long nowMillis) {
     var client = new RemoteClient(node, precedence.client());
-    Optional.ofNullable(remote.remove(client)).ifPresent(earlier -> earlier.place.leave(Optional.empty()));
+    Optional.ofNullable(remote.remove(client)).ifPresent(earlier -> earlier.waiter.leave(Optional.empty()));
     if (!precedence.keys().isEmpty() && remote.size() < MOST_OTHERS) {
-      var place = new Place(client.client, precedence.keys(), precedence.sinceMicros(),
+      var waiter = new KeyWaiter(client.client, precedence.keys(), precedence.sinceMicros(),
           new RemoteCommand(Optional.of(precedence.group())));
-      place.onNothing();
-      remote.put(client, new RemotePlace(place, nowMillis + PRECEDENCE_MILLIS));
+      waiter.onNothing();
+      remote.put(client, new RemoteWaiter(waiter, nowMillis + PRECEDENCE_MILLIS));
     }
   }
 
@@ -432,7 +433,7 @@ public final class BlockedClients {
 
   /** Drops what other nodes have not named again, and returns the keys that clients of this node wait for. */
   public List<Key> onSecond(long nowMillis) {
-    remote.values().stream().filter(it -> it.untilMillis < nowMillis).forEach(it -> it.place.leave(Optional.empty()));
+    remote.values().stream().filter(it -> it.untilMillis < nowMillis).forEach(it -> it.waiter.leave(Optional.empty()));
     remote.values().removeIf(it -> it.untilMillis < nowMillis);
     others.values().removeIf(nodes -> {
       nodes.values().removeIf(until -> until < nowMillis);
@@ -443,11 +444,11 @@ public final class BlockedClients {
 
   /** False if the client does not wait. */
   public boolean end(long client, Optional<RespValue> error) {
-    var place = clients.get(client);
-    if (place != null) {
-      place.command.end(error);
+    var waiter = clients.get(client);
+    if (waiter != null) {
+      waiter.command.end(error);
     }
-    return place != null;
+    return waiter != null;
   }
 
   public boolean isWaiting(long client) {
@@ -456,6 +457,6 @@ public final class BlockedClients {
 
   /** The number of clients that wait. */
   public int size() {
-    return (int) clients.values().stream().filter(place -> place.hasWaited).count();
+    return (int) clients.values().stream().filter(waiter -> waiter.hasWaited).count();
   }
 }

@@ -65,7 +65,7 @@ public final class KeyOrder {
   }
 
   /** The place of one command in the order. {@link #done} is called once its reply is known. */
-  public final class Claim {
+  public final class OrderEntry {
     private List<Bytes> keys;
     private final Mode mode;
     private final Access access;
@@ -74,7 +74,7 @@ public final class KeyOrder {
     private boolean isOrdered;
     private int blockedOn;
 
-    private Claim(Command command, boolean isOrdered, boolean waits, Waiting waiting) {
+    private OrderEntry(Command command, boolean isOrdered, boolean waits, Waiting waiting) {
       var named = isOrdered ? List.<Bytes>of() : command.keys();
       this.keys = named.size() > 1 ? List.copyOf(new LinkedHashSet<>(named)) : named;
       this.mode = mode(command, waits);
@@ -100,14 +100,14 @@ public final class KeyOrder {
     private Mode active;
     private int count;
     /** Null until a command waits, which few do. */
-    private Deque<Claim> waiting;
+    private Deque<OrderEntry> waiting;
 
     private boolean isAwaited() { return waiting != null && !waiting.isEmpty(); }
   }
 
   private final Map<Bytes, KeyState> states = new LinkedHashMap<>();
-  private final Deque<Claim> behindBarrier = new ArrayDeque<>();
-  private final Deque<Claim> ready = new ArrayDeque<>();
+  private final Deque<OrderEntry> behindBarrier = new ArrayDeque<>();
+  private final Deque<OrderEntry> ready = new ArrayDeque<>();
   private boolean starting;
   private int running;
   private boolean barrierRuns;
@@ -120,19 +120,19 @@ public final class KeyOrder {
    *
    * @param waits whether a write waits for the answers to earlier writes, because it depends on them
    */
-  public Claim claim(Command command, boolean isOrdered, boolean waits, Waiting waiting) {
-    return new Claim(command, isOrdered, waits, waiting);
+  public OrderEntry newEntry(Command command, boolean isOrdered, boolean waits, Waiting waiting) {
+    return new OrderEntry(command, isOrdered, waits, waiting);
   }
 
   /** Runs the command now, or when it is its turn. */
-  public void submit(Claim claim) {
-    if (behindBarrier.isEmpty() && mayEnter(claim)) {
-      enter(claim);
+  public void submit(OrderEntry entry) {
+    if (behindBarrier.isEmpty() && mayEnter(entry)) {
+      enter(entry);
     } else {
-      if (claim.isOrdered) {
+      if (entry.isOrdered) {
         joinLast();
       }
-      behindBarrier.add(claim);
+      behindBarrier.add(entry);
       passBarrier();
     }
     startReady();
@@ -141,17 +141,17 @@ public final class KeyOrder {
   /** Whether all commands are done. */
   public boolean isIdle() { return running == 0 && behindBarrier.isEmpty(); }
 
-  private boolean mayEnter(Claim claim) {
+  private boolean mayEnter(OrderEntry entry) {
     if (running == 0 || barrierRuns) {
-      return running == 0 || (publishRun && claim.isPublish);
+      return running == 0 || (publishRun && entry.isPublish);
     }
-    return claim.access == Access.NONE || (!claim.isBarrier() && claim.isOrdered == orderedRun
-        && (!orderedRun || claim.waiting.isWithinSlot() == slotRun));
+    return entry.access == Access.NONE || (!entry.isBarrier() && entry.isOrdered == orderedRun
+        && (!orderedRun || entry.waiting.isWithinSlot() == slotRun));
   }
 
   /** The commands that wait behind the last ordered one become ordered, if all of them may. */
   private void joinLast() {
-    var between = new ArrayList<Claim>();
+    var between = new ArrayList<OrderEntry>();
     boolean followsOrdered = orderedRun;
     for (var earlier : behindBarrier.reversed()) {
       if (earlier.isOrdered) {
@@ -182,26 +182,26 @@ public final class KeyOrder {
     };
   }
 
-  private void enter(Claim claim) {
+  private void enter(OrderEntry entry) {
     if (running++ == 0) {
-      barrierRuns = claim.isBarrier();
-      publishRun = claim.isPublish;
-      orderedRun = claim.isOrdered;
-      slotRun = claim.waiting.isWithinSlot();
+      barrierRuns = entry.isBarrier();
+      publishRun = entry.isPublish;
+      orderedRun = entry.isOrdered;
+      slotRun = entry.waiting.isWithinSlot();
     }
-    for (int i = 0; i < claim.keys.size(); i++) {
-      var state = states.computeIfAbsent(claim.keys.get(i), absent -> new KeyState());
-      if (!state.isAwaited() && isFree(state, claim.mode)) {
-        state.active = claim.mode;
+    for (int i = 0; i < entry.keys.size(); i++) {
+      var state = states.computeIfAbsent(entry.keys.get(i), absent -> new KeyState());
+      if (!state.isAwaited() && isFree(state, entry.mode)) {
+        state.active = entry.mode;
         state.count++;
       } else {
         state.waiting = state.waiting == null ? new ArrayDeque<>() : state.waiting;
-        state.waiting.add(claim);
-        claim.blockedOn++;
+        state.waiting.add(entry);
+        entry.blockedOn++;
       }
     }
-    if (claim.blockedOn == 0) {
-      ready.add(claim);
+    if (entry.blockedOn == 0) {
+      ready.add(entry);
     }
   }
 

@@ -70,7 +70,7 @@ public final class Line extends CommandScope {
   private final Caller connection;
   private final Sender sender;
   private final ReplyWindow window;
-  private final Deque<Place> places = new ArrayDeque<>(2);
+  private final Deque<LineEntry> entries = new ArrayDeque<>(2);
   private final Action schedule = this::schedule;
   private final Action send = () -> runNow(this::send);
   private final Action admissionTurn = () -> runNow(this::onAdmissionTurn);
@@ -80,9 +80,9 @@ public final class Line extends CommandScope {
   private boolean isInWindow;
   private boolean isScheduled;
   private boolean awaitsAdmission;
-  /** Whether a command has left whose place is still in the line. */
+  /** Whether a command has left whose entry is still in the line. */
   private boolean hasGaps;
-  /** How many places have a deferred step. */
+  /** How many entries have a deferred step. */
   private int deferred;
   /** Whether the executor of the last request has lacked the text of a script. */
   private boolean sendsTexts;
@@ -93,7 +93,7 @@ public final class Line extends CommandScope {
    * One command in the line. Later commands wait until it leaves. Its steps run in its own scope, so it also leaves
    * after an exception.
    */
-  public final class Place extends CommandScope {
+  public final class LineEntry extends CommandScope {
     private final CommandScope command = sender.loop.scopes().scope();
     private ConnectionTerms by;
     private final Consumer<RespValue> reply;
@@ -118,7 +118,7 @@ public final class Line extends CommandScope {
     /** Null unless its last program had messages or wanted events. */
     private Reception reception;
 
-    private Place(ConnectionTerms by, Consumer<RespValue> reply) {
+    private LineEntry(ConnectionTerms by, Consumer<RespValue> reply) {
       super(sender.loop.scopes());
       this.by = by;
       this.reply = reply;
@@ -142,20 +142,20 @@ public final class Line extends CommandScope {
      * @param knownBytes of the large values that the command returns. Small commands of other lines may pass it
      * @param returnsValues false if its reply is short, whatever its keys hold
      */
-    public Place expecting(long knownBytes, boolean returnsValues) {
+    public LineEntry expecting(long knownBytes, boolean returnsValues) {
       readBytes = knownBytes;
       mayReturnValues = returnsValues;
       return this;
     }
 
     /** If its events come too late, their subscribers are disconnected. Otherwise the command would get an error. */
-    Place keepingResult() {
+    LineEntry keepingResult() {
       keepsResult = true;
       return this;
     }
 
     /** These messages leave with those of the program, if that is a transaction and has run. */
-    public Place publishing(List<ProgramResult.Message> messages) {
+    public LineEntry publishing(List<ProgramResult.Message> messages) {
       published = messages;
       return this;
     }
@@ -223,7 +223,7 @@ public final class Line extends CommandScope {
 
     /** A request has one choice of levels, and teaches one session. */
     @SuppressWarnings("ReferenceEquality")
-    private boolean goesWith(Place first) {
+    private boolean goesWith(LineEntry first) {
       return by.readLevel().equals(first.by.readLevel()) && by.write().equals(first.by.write())
           && by.writes() == first.by.writes() && by.session().equals(first.by.session());
     }
@@ -250,10 +250,10 @@ public final class Line extends CommandScope {
     this.sender = sender;
   }
 
-  Place add(ConnectionTerms by, Consumer<RespValue> reply) {
-    var place = new Place(by, reply);
-    places.add(place);
-    return place;
+  LineEntry add(ConnectionTerms by, Consumer<RespValue> reply) {
+    var entry = new LineEntry(by, reply);
+    entries.add(entry);
+    return entry;
   }
 
   private void schedule() {
@@ -264,14 +264,14 @@ public final class Line extends CommandScope {
   }
 
   private void runDeferred() {
-    for (var place : List.copyOf(places)) {
-      var step = place.deferredStep;
+    for (var entry : List.copyOf(entries)) {
+      var step = entry.deferredStep;
       if (step != null) {
-        place.deferredStep = null;
+        entry.deferredStep = null;
         deferred--;
-        place.resume(step);
+        entry.resume(step);
       }
-      if (place.work == null && !place.hasLeft) {
+      if (entry.work == null && !entry.hasLeft) {
         return;
       }
     }
@@ -286,15 +286,15 @@ public final class Line extends CommandScope {
     }
     if (hasGaps) {
       hasGaps = false;
-      // A place holds the arguments and texts of its command. After the reply, no budget counts them.
-      places.removeIf(place -> place.hasLeft);
+      // An entry holds the arguments and texts of its command. After the reply, no budget counts them.
+      entries.removeIf(entry -> entry.hasLeft);
     }
 
-    if (places.isEmpty()) {
+    if (entries.isEmpty()) {
       sender.onEmpty.accept(owner, this);
-    } else if (connection.isHeld() || isBackedUp(places.peek())) {
+    } else if (connection.isHeld() || isBackedUp(entries.peek())) {
       connection.afterOutput(schedule);
-    } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())
+    } else if (entries.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())
         && !awaitsAdmission) {
       sendIfAdmitted(next());
     }
@@ -306,18 +306,18 @@ public final class Line extends CommandScope {
   }
 
   /** Whether the reply of the command would only add to those that wait for its client. */
-  private boolean isBackedUp(Place place) {
-    return connection.isOutputFull() || place.by.memory().wouldPileUp();
+  private boolean isBackedUp(LineEntry entry) {
+    return connection.isOutputFull() || entry.by.memory().wouldPileUp();
   }
 
-  private void sendIfAdmitted(List<Place> next) {
+  private void sendIfAdmitted(List<LineEntry> next) {
     long bytes = 0;
     boolean hasScript = false;
     boolean takesValues = false;
-    for (var place : next) {
-      bytes += place.work.bytes() + place.readBytes;
-      hasScript |= place.work.usesAnyKey();
-      takesValues |= place.mayReturnValues;
+    for (var entry : next) {
+      bytes += entry.work.bytes() + entry.readBytes;
+      hasScript |= entry.work.usesAnyKey();
+      takesValues |= entry.mayReturnValues;
     }
     takesValues &= !onlyRead(next);
     if (takesValues && !window.hasRoom(send)) {
@@ -350,16 +350,16 @@ public final class Line extends CommandScope {
   }
 
   /** The code that a request of these commands carries. */
-  private Map<String, Bytes> texts(List<Place> sent) {
+  private Map<String, Bytes> texts(List<LineEntry> sent) {
     var texts = new TreeMap<String, Bytes>();
     if (sendsTexts) {
-      sent.forEach(place -> texts.putAll(place.work.texts()));
+      sent.forEach(entry -> texts.putAll(entry.work.texts()));
     }
     return texts;
   }
 
-  private static boolean onlyRead(List<Place> places) {
-    return places.stream().allMatch(place -> place.work.onlyReads());
+  private static boolean onlyRead(List<LineEntry> entries) {
+    return entries.stream().allMatch(entry -> entry.work.onlyReads());
   }
 
   private void endRequest() {
@@ -375,56 +375,56 @@ public final class Line extends CommandScope {
 
   /** After its client has left, a read ends at once. A write still begins for the time of one request. */
   private boolean dropsAny() {
-    var dropped = places.stream()
-        .filter(place -> place.isWaiting() && (place.work.onlyReads() || connection.isAbandoned())).toList();
-    dropped.forEach(place -> place.answer(OutcomeReplies.CLIENT_HAS_LEFT));
+    var dropped = entries.stream()
+        .filter(entry -> entry.isWaiting() && (entry.work.onlyReads() || connection.isAbandoned())).toList();
+    dropped.forEach(entry -> entry.answer(OutcomeReplies.CLIENT_HAS_LEFT));
     return !dropped.isEmpty();
   }
 
   /** The first commands that fit into one request. Their texts have a limit, because the executor compiles all. */
-  private List<Place> next() {
-    var first = places.peek();
-    if (places.size() == 1) {
+  private List<LineEntry> next() {
+    var first = entries.peek();
+    if (entries.size() == 1) {
       return List.of(first);
     }
-    var next = new ArrayList<Place>();
+    var next = new ArrayList<LineEntry>();
     var called = new LinkedHashSet<String>();
     long textBytes = 0;
     long bytes = 0;
     long keys = 0;
     int maxCommands = MAX_KEYS;
-    for (var place : places) {
-      maxCommands = Math.min(maxCommands, place.maxCommands);
-      if (!place.isWaiting() || next.size() >= maxCommands) {
+    for (var entry : entries) {
+      maxCommands = Math.min(maxCommands, entry.maxCommands);
+      if (!entry.isWaiting() || next.size() >= maxCommands) {
         break;
       }
-      bytes += place.work.bytes() + place.readBytes;
-      keys += Math.max(1, place.work.keys().size());
-      long newBytes = place.work.addTextsTo(called);
+      bytes += entry.work.bytes() + entry.readBytes;
+      keys += Math.max(1, entry.work.keys().size());
+      long newBytes = entry.work.addTextsTo(called);
       textBytes += newBytes;
       boolean isFull = keys > MAX_KEYS || bytes > MAX_BYTES || (newBytes > 0 && textBytes > MAX_BYTES);
-      if (!next.isEmpty() && (isFull || !place.goesWith(first))) {
+      if (!next.isEmpty() && (isFull || !entry.goesWith(first))) {
         break;
       }
-      next.add(place);
+      next.add(entry);
     }
     return next;
   }
 
-  private void send(List<Place> sent) {
+  private void send(List<LineEntry> sent) {
     var programs = new ArrayList<Program>(sent.size());
     var keys = new LinkedHashSet<Key>();
     boolean onlyReads = true;
     boolean usesAnyKey = false;
     var levels = ChosenLevels.MAJORITY;
-    for (var place : sent) {
-      place.isSent = true;
-      place.command.onSent();
-      programs.add(place.program());
-      keys.addAll(place.work.keys());
-      onlyReads &= place.work.onlyReads();
-      usesAnyKey |= place.work.usesAnyKey();
-      levels = levels.and(place.work.levels());
+    for (var entry : sent) {
+      entry.isSent = true;
+      entry.command.onSent();
+      programs.add(entry.program());
+      keys.addAll(entry.work.keys());
+      onlyReads &= entry.work.onlyReads();
+      usesAnyKey |= entry.work.usesAnyKey();
+      levels = levels.and(entry.work.levels());
     }
 
     var by = sent.getFirst().by;
@@ -455,7 +455,7 @@ public final class Line extends CommandScope {
 
   // ---- outcomes
 
-  private void onOutcome(List<Place> sent, Outcome outcome) {
+  private void onOutcome(List<LineEntry> sent, Outcome outcome) {
     endRequest();
     if (outcome instanceof Outcome.Executed executed) {
       var results = ProgramResult.decode(executed.reply());
@@ -474,21 +474,21 @@ public final class Line extends CommandScope {
   }
 
   /** A refusal names no command. Those with a key that lacks a majority explain it. Otherwise any command may. */
-  private void split(List<Place> refused) {
+  private void split(List<LineEntry> refused) {
     var unreachable = refused.stream()
-        .filter(place -> !place.work.keys().stream().allMatch(sender.requests::reachesMajority))
+        .filter(entry -> !entry.work.keys().stream().allMatch(sender.requests::reachesMajority))
         .toList();
-    refused.forEach(place -> place.sendAgain(unreachable.isEmpty() ? refused.size() / PARTS_AFTER_REFUSAL : MAX_KEYS));
-    unreachable.forEach(place -> place.sendAgain(1));
+    refused.forEach(entry -> entry.sendAgain(unreachable.isEmpty() ? refused.size() / PARTS_AFTER_REFUSAL : MAX_KEYS));
+    unreachable.forEach(entry -> entry.sendAgain(1));
   }
 
   /** A read must not run again if a later write of its request may be applied, because it could see that write. */
-  private static void onError(List<Place> sent, Outcome outcome) {
-    var isFinal = ProgramWork.readsBeforeChanges(sent.stream().map(place -> place.work).toList());
+  private static void onError(List<LineEntry> sent, Outcome outcome) {
+    var isFinal = ProgramWork.readsBeforeChanges(sent.stream().map(entry -> entry.work).toList());
     for (int i = 0; i < sent.size(); i++) {
-      var place = sent.get(i);
-      Consumer<Outcome> next = isFinal.get(i) ? place::fail : place.onError;
-      place.resume(() -> next.accept(errorOf(place.work, outcome)));
+      var entry = sent.get(i);
+      Consumer<Outcome> next = isFinal.get(i) ? entry::fail : entry.onError;
+      entry.resume(() -> next.accept(errorOf(entry.work, outcome)));
     }
   }
 
@@ -507,7 +507,7 @@ public final class Line extends CommandScope {
     };
   }
 
-  private void onResults(List<Place> sent, List<ProgramResult> results) {
+  private void onResults(List<LineEntry> sent, List<ProgramResult> results) {
     if (results.isEmpty() && sendsTexts) {
       throw new IllegalStateException("the executor lacks a script whose text it has got");
     }
@@ -529,30 +529,30 @@ public final class Line extends CommandScope {
   /**
    * A request with an id may be repeated for its kept result, so an error would not last. A read is never uncertain.
    */
-  private void announce(List<Place> sent, List<ProgramResult> results) {
+  private void announce(List<LineEntry> sent, List<ProgramResult> results) {
     var messages = new CommitMessages(sender.requests);
-    var announcing = new ArrayList<Place>();
+    var announcing = new ArrayList<LineEntry>();
     for (int i = 0; i < results.size(); i++) {
       int before = messages.size();
-      var place = sent.get(i);
-      place.publishedAt = messages.add(results.get(i), place.published);
+      var entry = sent.get(i);
+      entry.publishedAt = messages.add(results.get(i), entry.published);
       if (messages.size() > before) {
-        announcing.add(place);
+        announcing.add(entry);
       }
     }
-    boolean isFinal = announcing.stream().anyMatch(place -> place.keepsResult || place.by.requestId().isPresent()
-        || (place.work.onlyReads() && place.published.isEmpty()));
+    boolean isFinal = announcing.stream().anyMatch(entry -> entry.keepsResult || entry.by.requestId().isPresent()
+        || (entry.work.onlyReads() && entry.published.isEmpty()));
     Consumer<Reception> next = reception -> {
-      announcing.forEach(place -> place.reception = reception);
+      announcing.forEach(entry -> entry.reception = reception);
       onAnnounced(sent, results, isFinal || reception.isCertain());
     };
     messages.announce(isFinal, reception -> sender.loop.later(() -> runNow(() -> next.accept(reception))))
         .ifPresent(next);
   }
 
-  private void onAnnounced(List<Place> sent, List<ProgramResult> results, boolean isCertain) {
+  private void onAnnounced(List<LineEntry> sent, List<ProgramResult> results, boolean isCertain) {
     if (readsAgainLater(sent, results)) {
-      sent.forEach(place -> place.isSent = false);
+      sent.forEach(entry -> entry.isSent = false);
       schedule();
       return;
     }
@@ -566,9 +566,9 @@ public final class Line extends CommandScope {
   }
 
   /** Many lines of a connection may have begun before the size of their replies was known. */
-  private boolean readsAgainLater(List<Place> sent, List<ProgramResult> results) {
+  private boolean readsAgainLater(List<LineEntry> sent, List<ProgramResult> results) {
     return owner.slot() != ConnectionTerms.ALL_SLOTS && isBackedUp(sent.getFirst()) && onlyRead(sent)
-        && sent.stream().allMatch(place -> place.published.isEmpty())
+        && sent.stream().allMatch(entry -> entry.published.isEmpty())
         && results.stream().mapToLong(result -> result.reply().size()).sum() > MAX_PILED_BYTES;
   }
 
@@ -604,28 +604,28 @@ public final class Line extends CommandScope {
     return List.copyOf(keys);
   }
 
-  private void pass(List<Place> sent, List<ProgramResult> results, boolean isCertain) {
+  private void pass(List<LineEntry> sent, List<ProgramResult> results, boolean isCertain) {
     for (int i = 0; i < results.size(); i++) {
-      var place = sent.get(i);
+      var entry = sent.get(i);
       var result = results.get(i);
       sender.requests.events().onLookups(result.lookups());
-      place.resume(isCertain || place.reception == null
-          ? () -> place.onResult.accept(result)
-          : () -> place.fail(NOT_ANNOUNCED));
+      entry.resume(isCertain || entry.reception == null
+          ? () -> entry.onResult.accept(result)
+          : () -> entry.fail(NOT_ANNOUNCED));
     }
     // The next requests may end as early. Without a result, the executor has only lacked a text.
     int maxCommands = results.isEmpty() ? MAX_KEYS : Math.max(MIN_RESENT_COMMANDS, 2 * results.size());
-    sent.subList(results.size(), sent.size()).forEach(place -> place.sendAgain(maxCommands));
+    sent.subList(results.size(), sent.size()).forEach(entry -> entry.sendAgain(maxCommands));
     schedule();
   }
 
   @Override
   public void onSpent(Spent spent) {
-    for (var place : places) {
-      if (!place.isSent && !place.hasLeft) {
+    for (var entry : entries) {
+      if (!entry.isSent && !entry.hasLeft) {
         return;
       }
-      place.onSpent(spent);
+      entry.onSpent(spent);
     }
   }
 
@@ -640,6 +640,6 @@ public final class Line extends CommandScope {
   @Override
   public void onFault(Throwable fault) {
     endRequest();
-    List.copyOf(places).forEach(place -> place.onFault(fault));
+    List.copyOf(entries).forEach(entry -> entry.onFault(fault));
   }
 }

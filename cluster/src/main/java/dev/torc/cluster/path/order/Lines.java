@@ -50,14 +50,14 @@ public final class Lines {
    * @param first its first step there
    */
   public void enter(Caller connection, ConnectionTerms by, Consumer<RespValue> reply,
-      Consumer<Line.Place> first) {
+      Consumer<Line.LineEntry> first) {
     sender.loop().scopes().scope().onLine();
     var owner = new Owner(connection, by.slot());
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
     var line = by.requestId().isPresent()
         ? new Line(owner, sender, new ReplyWindow(sender.loop(), 1), true)
         : lines.computeIfAbsent(owner, this::open);
-    var place = line.add(by, reply);
-    place.resume(() -> first.accept(place));
+    var entry = line.add(by, reply);
+    entry.resume(() -> first.accept(entry));
   }
 }

@@ -106,7 +106,7 @@ public final class Waits {
     private final CommandCall call;
     private final long startNanos = loop.nanos();
     /** Null until the command has registered. */
-    private BlockedClients.Place place;
+    private BlockedClients.KeyWaiter waiter;
     /** Null unless it is an XREAD that has registered. */
     private StreamReaders.Reader reader;
     /** The ids after which an XREAD has found nothing; empty before. */
@@ -160,7 +160,7 @@ public final class Waits {
         return;
       }
       register();
-      if (mayWaitUntried() && blocked.ask(all -> place.followsIdleOnes())) {
+      if (mayWaitUntried() && blocked.ask(all -> waiter.followsIdleOnes())) {
         onNothing();
       } else if (command instanceof StreamCommand.Read read && read.reader().isPresent()
           && call.by().requestId().isPresent()) {
@@ -180,7 +180,7 @@ public final class Waits {
       var keys = command instanceof ListCommand.Move
           ? List.of(first.keys().getFirst())
           : List.copyOf(new LinkedHashSet<>(first.keys()));
-      place = blocked
+      waiter = blocked
           .ask(all -> all.enter(call.by().line(), keys, loop.wallMicros(), this));
       events.onAwaited(keys);
       if (command instanceof StreamCommand.Read read && read.reader().isEmpty()) {
@@ -230,7 +230,7 @@ public final class Waits {
     }
 
     private void attemptAgain() {
-      var keys = place.isSelective() ? blocked.ask(all -> place.select()) : List.<Key>of();
+      var keys = waiter.isSelective() ? blocked.ask(all -> waiter.select()) : List.<Key>of();
       var sent = keys.isEmpty()
           ? List.copyOf(words)
           : CommandTable.find(words).keys().replaced(words, keys.stream().map(Key::bytes).toList());
@@ -350,7 +350,7 @@ public final class Waits {
         finish(last == null ? nothing() : last);
         return;
       }
-      if (place == null) {
+      if (waiter == null) {
         register();
         attemptAgain();
         return;
@@ -362,19 +362,19 @@ public final class Waits {
         cancelTimer = loop.after(Math.max(NANOS_OF_MILLI, leftNanos), () -> end(Optional.empty()));
       }
       hasWaited = true;
-      claimPrecedence();
-      if (!blocked.ask(all -> place.onNothing()).isEmpty()) {
+      askForPrecedence();
+      if (!blocked.ask(all -> waiter.onNothing()).isEmpty()) {
         attemptAgain();
       }
     }
 
-    private void claimPrecedence() {
-      if (group().isPresent() && blocked.ask(all -> place.expectsElement())) {
+    private void askForPrecedence() {
+      if (group().isPresent() && blocked.ask(all -> waiter.expectsElement())) {
         overtakenSinceNanos = OptionalLong.of(overtakenSinceNanos.orElse(loop.nanos()));
         hasPrecedence = loop.nanos() - overtakenSinceNanos.getAsLong() >= OVERTAKEN_NANOS;
       }
       if (hasPrecedence) {
-        events.onOvertaken(place.precedence(true));
+        events.onOvertaken(waiter.precedence(true));
       }
     }
 
@@ -413,11 +413,11 @@ public final class Waits {
       if (!hasEnded && reader != null) {
         blocked.change(all -> reader.leave());
       }
-      if (!hasEnded && place != null) {
+      if (!hasEnded && waiter != null) {
         var changed = command instanceof ListCommand.Move ? first.keys() : List.<Key>of();
-        blocked.change(all -> place.leave(taken, hasMore, changed));
+        blocked.change(all -> waiter.leave(taken, hasMore, changed));
         if (hasPrecedence) {
-          events.onOvertaken(place.precedence(false));
+          events.onOvertaken(waiter.precedence(false));
         }
       }
       hasEnded = true;

@@ -22,15 +22,15 @@ public final class RangeMerge {
   public static final Survey NOTHING = counted(0);
 
   /** An element that exists, and where it is in the collection. */
-  private record Placed(Bytes order, Element element) {}
+  private record SortedElement(Bytes order, Element element) {}
 
   private final Selected.Range range;
-  private final Comparator<Placed> direction;
+  private final Comparator<SortedElement> direction;
   private final VersionVector deleted;
   private final long wallMillis;
   private final List<Bytes> apart;
   /** Those of {@link #apart} that exist in the range, in the order that was asked for. */
-  private final List<Placed> merged;
+  private final List<SortedElement> merged;
 
   /**
    * @param record the merged one of the key, with the elements that the surveys leave out
@@ -41,9 +41,9 @@ public final class RangeMerge {
     this.apart = apart;
     this.wallMillis = wallMillis;
     this.deleted = record.deleted(wallMillis);
-    Comparator<Placed> ascending = Comparator.comparing(Placed::order);
+    Comparator<SortedElement> ascending = Comparator.comparing(SortedElement::order);
     this.direction = range.isReversed() ? ascending.reversed() : ascending;
-    this.merged = placed(record.elements());
+    this.merged = sorted(record.elements());
   }
 
   static Survey counted(long count) {
@@ -84,7 +84,7 @@ public final class RangeMerge {
   private TreeSet<Bytes> differingOnPages(List<Survey> surveys) {
     var holders = new LinkedHashMap<Element, Integer>();
     for (var survey : surveys) {
-      before(end(surveys), placed(survey.listed())).forEach(it -> holders.merge(it.element, 1, Integer::sum));
+      before(end(surveys), sorted(survey.listed())).forEach(it -> holders.merge(it.element, 1, Integer::sum));
     }
     var differing = new TreeSet<Bytes>();
     holders.forEach((element, count) -> {
@@ -98,7 +98,7 @@ public final class RangeMerge {
   /** The list up to where the first replica ends its own. */
   Survey common(List<Survey> surveys) {
     var end = end(surveys);
-    return new Survey(false, 0, 0, before(end, placed(surveys.getFirst().listed())).stream().map(Placed::element)
+    return new Survey(false, 0, 0, before(end, sorted(surveys.getFirst().listed())).stream().map(SortedElement::element)
         .toList(), end, List.of());
   }
 
@@ -107,7 +107,7 @@ public final class RangeMerge {
     return range.isReversed() ? ends.max(Comparator.naturalOrder()) : ends.min(Comparator.naturalOrder());
   }
 
-  private List<Placed> before(Optional<Bytes> end, List<Placed> elements) {
+  private List<SortedElement> before(Optional<Bytes> end, List<SortedElement> elements) {
     return end.isEmpty()
         ? elements
         : elements.stream().filter(it -> range.isReversed() == it.order.compareTo(end.get()) >= 0).toList();
@@ -119,7 +119,7 @@ public final class RangeMerge {
     if (range.limit() == 0) {
       return new Survey(true, 0, others.count() + known.size(), List.of(), others.next(), List.of());
     }
-    var listed = new ArrayList<>(placed(others.listed()));
+    var listed = new ArrayList<>(sorted(others.listed()));
     long skipped = range.skipped();
     if (skipped > apart.size()) {
       if (listed.isEmpty()) {
@@ -138,7 +138,7 @@ public final class RangeMerge {
     return page(listed.subList((int) skipped, listed.size()), others.next());
   }
 
-  private Survey page(List<Placed> found, Optional<Bytes> end) {
+  private Survey page(List<SortedElement> found, Optional<Bytes> end) {
     boolean isCut = found.size() > range.limit();
     var listed = isCut ? found.subList(0, range.limit()) : found;
     var next = !isCut
@@ -146,12 +146,12 @@ public final class RangeMerge {
         : Optional.of(range.isReversed()
             ? Survey.behind(found.get(range.limit()).order)
             : found.get(range.limit()).order);
-    return new Survey(true, 0, range.skipped(), listed.stream().map(Placed::element).toList(), next, List.of());
+    return new Survey(true, 0, range.skipped(), listed.stream().map(SortedElement::element).toList(), next, List.of());
   }
 
   /** The elements that exist in the range, in the order that was asked for. */
-  private List<Placed> placed(List<Element> elements) {
-    var placed = new TreeMap<Bytes, Placed>();
+  private List<SortedElement> sorted(List<Element> elements) {
+    var sorted = new TreeMap<Bytes, SortedElement>();
     for (var element : elements) {
       // An expired field has a rank, because the replicas count it.
       element.live(deleted, range.isByPlace() ? 0 : wallMillis).ifPresent(value -> {
@@ -159,10 +159,10 @@ public final class RangeMerge {
             ? Selected.Range.orderByPlace(element.id())
             : Element.order(range.type(), element.name(), value.content().payload());
         if (range.includes(order) && range.matches(element, deleted)) {
-          placed.put(order, new Placed(order, element));
+          sorted.put(order, new SortedElement(order, element));
         }
       });
     }
-    return List.copyOf((range.isReversed() ? placed.descendingMap() : placed).values());
+    return List.copyOf((range.isReversed() ? sorted.descendingMap() : sorted).values());
   }
 }

@@ -6,7 +6,7 @@ import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.data.storage.StoreAnswer;
 import dev.torc.cluster.data.storage.StoreAnswer.ElementSums;
 import dev.torc.cluster.data.storage.StoreStep;
-import dev.torc.cluster.data.storage.element.PlaceRange;
+import dev.torc.cluster.data.storage.element.CursorRange;
 import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.cluster.data.version.Outlines;
 import dev.torc.cluster.data.version.StoredRecord;
@@ -41,7 +41,7 @@ final class RangeRepair extends Coordination {
 
   private final RepairCoordination repair;
   private final ValueType type;
-  private final PlaceRange range;
+  private final CursorRange range;
   private final long bytes;
   private final Set<NodeId> awaited = new LinkedHashSet<>();
   private final Map<NodeId, StoreAnswer> answers = new LinkedHashMap<>();
@@ -52,7 +52,7 @@ final class RangeRepair extends Coordination {
 
   private StoreStep step;
 
-  private RangeRepair(RepairCoordination repair, ValueType type, PlaceRange range, StoreStep first, long bytes) {
+  private RangeRepair(RepairCoordination repair, ValueType type, CursorRange range, StoreStep first, long bytes) {
     super(new ReplyTarget.None(), repair.mostMillis);
     this.repair = repair;
     this.type = type;
@@ -63,9 +63,9 @@ final class RangeRepair extends Coordination {
 
   /** @param elements the most that a replica has */
   static RangeRepair ofAll(RepairCoordination repair, ValueType type, long elements) {
-    return new RangeRepair(repair, type, PlaceRange.ALL, elements <= MOST_LISTED
+    return new RangeRepair(repair, type, CursorRange.ALL, elements <= MOST_LISTED
         ? page(repair.key, new Selected.Page(type, 0, PAGE))
-        : new StoreStep.SumElements(repair.key, type, PlaceRange.ALL,
+        : new StoreStep.SumElements(repair.key, type, CursorRange.ALL,
             elements <= PAGE ? PARTS : StoreStep.SumElements.MOST_PARTS),
         0);
   }
@@ -74,12 +74,12 @@ final class RangeRepair extends Coordination {
     return new StoreStep.Look(key, page, Outlines.thresholdFor(PAGE));
   }
 
-  private RangeRepair summing(PlaceRange part, int parts) {
+  private RangeRepair summing(CursorRange part, int parts) {
     return new RangeRepair(repair, type, part,
         new StoreStep.SumElements(repair.key, type, part, Math.min(parts, part.width())), 0);
   }
 
-  private RangeRepair listing(PlaceRange part, int elements, long expectedBytes) {
+  private RangeRepair listing(CursorRange part, int elements, long expectedBytes) {
     return new RangeRepair(repair, type, part,
         page(repair.key, new Selected.Page(type, part.first(), elements)), expectedBytes);
   }
@@ -199,14 +199,14 @@ final class RangeRepair extends Coordination {
     }
     if (compared < parts) {
       // Places are hashes, so the rest is as dense and as different. Narrow parts save a second reading of it.
-      var rest = new PlaceRange(range.part(compared, parts).first(), range.last());
+      var rest = new CursorRange(range.part(compared, parts).first(), range.last());
       int pieces = Math.min(MOST_PIECES, Math.ceilDiv(rest.width(), Math.max(1, (lastPlace - range.first()) / 8 * 7)));
       int partsOfPiece = next.isEmpty() && compared > 0 ? PARTS : StoreStep.SumElements.MOST_PARTS;
       IntStream.range(0, pieces).forEach(piece -> next.add(summing(rest.part(piece, pieces), partsOfPiece)));
     }
   }
 
-  private void compare(PlaceRange part, List<ElementSums.Part> sums) {
+  private void compare(CursorRange part, List<ElementSums.Part> sums) {
     if (sums.stream().mapToLong(ElementSums.Part::checksum).distinct().count() > 1) {
       var counts = sums.stream().mapToInt(ElementSums.Part::count).summaryStatistics();
       long mostBytes = sums.stream().mapToLong(ElementSums.Part::bytes).max().orElseThrow();
@@ -222,7 +222,7 @@ final class RangeRepair extends Coordination {
     var pages = answered(StoreAnswer.Seen.class);
     int lastPlace = pages.stream().mapToInt(StoreAnswer.Seen::lastPlace).reduce(range.last(), Math::min);
     if (lastPlace < range.last()) {
-      next.add(listing(new PlaceRange(lastPlace + 1, range.last()), PAGE, bytes));
+      next.add(listing(new CursorRange(lastPlace + 1, range.last()), PAGE, bytes));
     }
     pages.stream().flatMap(page -> Selected.upTo(lastPlace, page.record().elements()).stream())
         .filter(it -> pages.stream().anyMatch(page -> !page.record().element(it.id()).equals(it.record())))

@@ -259,7 +259,7 @@ public final class CatchUp implements BackgroundTask {
     var catchUp = new RangeCatchUp(config, new SlotRange(from, end - 1), slots.lacking(from), sources, trees,
         sources.needed() == Needed.HALF_OF_OWNERS ? movingRate : rate, window, context.ring().epoch(), this::onEnded);
     open.add(catchUp);
-    catchUp.claimFor(disks.get().of(context.self()).latest());
+    catchUp.acquireFor(disks.get().of(context.self()).latest());
     boolean needsFence = slots.lacking(from).lacksPromises() || slots.wholeness(from).isWhole();
     catchUp.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), slots.isLossAccepted(from),
         context);

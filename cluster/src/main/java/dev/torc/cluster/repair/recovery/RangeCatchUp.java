@@ -52,8 +52,8 @@ final class RangeCatchUp {
   private final TreeSet<NodeId> lostSynced = new TreeSet<>();
   /** The sources that have said in any answer that they may lack writes. */
   private final TreeSet<NodeId> catchingUp = new TreeSet<>();
-  /** The disk of this node, if it has still to claim the slots. */
-  private Optional<Disk> claimant = Optional.empty();
+  /** The disk of this node, if it has still to acquire the slots. */
+  private Optional<Disk> acquiringDisk = Optional.empty();
   /** Null if the slots need no fence. */
   private Fencing fencing;
   private boolean withPromises;
@@ -79,10 +79,10 @@ final class RangeCatchUp {
     this.ended = ended;
   }
 
-  /** A new disk claims the slots before they count as whole. Slots that this node does not hold need no claim. */
-  void claimFor(Disk own) {
-    boolean isClaimed = own.claimed().containsAll(List.of(range));
-    claimant = isClaimed || sources.groups().isEmpty() ? Optional.empty() : Optional.of(own);
+  /** A new disk acquires the slots before they count as whole. It acquires none that this node does not hold. */
+  void acquireFor(Disk own) {
+    boolean isAcquired = own.acquired().containsAll(List.of(range));
+    acquiringDisk = isAcquired || sources.groups().isEmpty() ? Optional.empty() : Optional.of(own);
   }
 
   /** @param stampMillis of the fence; empty if this node has all its votes and outcomes for the slots */
@@ -266,7 +266,8 @@ final class RangeCatchUp {
   void onCovered(Predicate<NodeId> isCovered, TaskContext context) {
     hasRecords = true;
     if (areEnough(isCovered, catchingUp::contains, context)) {
-      claimant.ifPresentOrElse(own -> new Claiming(this).begin(own, context, this::adopt), () -> adopt(context));
+      acquiringDisk.ifPresentOrElse(own -> new SlotAcquisition(this).begin(own, context, this::adopt),
+          () -> adopt(context));
     } else {
       fail(context);
     }

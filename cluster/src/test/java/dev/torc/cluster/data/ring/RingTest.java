@@ -218,7 +218,7 @@ class RingTest {
   }
 
   @Test
-  void ofTwoThatClaimOnePositionTheLowerIdHoldsIt() {
+  void ofTwoThatAskForOnePositionTheLowerIdHoldsIt() {
     Ring ring = Ring.of(List.of(member(-1, 0, 1, "z"), member(5, 0, 1, "z"), member(7, 1, 1, "z")), 3);
     assertThat(ring.share(new NodeId(-1))).isZero();
     assertThat(ring.share(new NodeId(5))).isCloseTo(0.5, within(0.05));

@@ -205,8 +205,8 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case HintStep hint -> hint(hint);
             case ReapStep reap -> reap(reap);
             case MigrationStep step -> throw new IllegalArgumentException("no former release wrote here: " + step);
-            case DiskStep.Claim claim -> disks.perform(
-                new DiskStep.Claim(claim.slots().union(slots.unconcerned()), claim.learned()), self, owners,
+            case DiskStep.Acquire acquire -> disks.perform(
+                new DiskStep.Acquire(acquire.slots().union(slots.unconcerned()), acquire.learned()), self, owners,
                 now.wallMillis());
             case DiskStep step -> disks.perform(step, self, owners, now.wallMillis());
             case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
@@ -237,9 +237,9 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     return answers;
   }
 
-  /** Slots without keys never catch up. So a new disk that holds only such slots would never claim them. */
+  /** Slots without keys never catch up. So a new disk that holds only such slots would never acquire them. */
   public Disk withSlotsWithoutKeys(Disk own) {
-    return own.claimed().isEmpty() ? own.claiming(slots.unconcerned()) : own;
+    return own.acquired().isEmpty() ? own.acquiring(slots.unconcerned()) : own;
   }
 
   @Override

@@ -32,7 +32,7 @@ class RecordStoriesTest {
     assertThat(onlyNew).isEqualTo(atA);
   }
 
-  /** The entry A → 9 claims that 7 was seen too. So if A lost 7 and continues as A, 7 disappears on other replicas. */
+  /** The entry A → 9 means that 7 was seen too. So if A lost 7 and continues as A, 7 disappears on other replicas. */
   @Test
   void anActorWithALossRemovesSiblingsOnOtherReplicas() {
     var kept = write(StoredRecord.EMPTY, VersionVector.EMPTY, A, 7, "acknowledged");

@@ -76,16 +76,16 @@ class DiskVerdictTest {
   }
 
   @Test
-  void aFormerDiskIsSalvagedWhereNoLaterDiskHasAClaim() {
-    var verdict = verdict(OWN, answer(2, OWN, 7, OWN, EMPTY.claiming(SlotSet.of(3))),
-        answer(3, OWN, 6, Disks.of(EMPTY).next(0).claiming(SlotSet.of(9))));
+  void aFormerDiskIsSalvagedInSlotsThatNoLaterDiskHasAcquired() {
+    var verdict = verdict(OWN, answer(2, OWN, 7, OWN, EMPTY.acquiring(SlotSet.of(3))),
+        answer(3, OWN, 6, Disks.of(EMPTY).next(0).acquiring(SlotSet.of(9))));
     assertThat(verdict.kind()).isEqualTo(FORMER_DISK);
     assertThat(verdict.salvaged()).isEqualTo(SlotSet.where(slot -> slot != 3 && slot != 9));
     assertThat(verdict.generation()).isEqualTo(7);
   }
 
   @Test
-  void aFormerDiskWaitsForAMemberThatKnowsTheClaims() {
+  void aFormerDiskWaitsForAMemberThatKnowsTheAcquiredSlots() {
     assertThat(kind(OWN, answer(2, EMPTY, 6, EMPTY))).isEqualTo(UNCONFIRMED);
     assertThat(kind(OWN, answer(2, OWN, 6, EMPTY))).isEqualTo(FORMER_DISK);
   }
@@ -97,10 +97,10 @@ class DiskVerdictTest {
   }
 
   @Test
-  void manyEmptyDisksLoseNeitherAClaimNorTheNumberOfTheRealDisk() {
+  void manyEmptyDisksLoseNeitherAnAcquiredSlotNorTheNumberOfTheRealDisk() {
     var known = Disks.of(OWN.raised(200, false));
     for (int slot = 0; slot < 20; slot++) {
-      known = known.merge(Disks.of(known.next(0).claiming(SlotSet.of(slot))));
+      known = known.merge(Disks.of(known.next(0).acquiring(SlotSet.of(slot))));
     }
     var answer = answer(2, OWN, 30, known.all().toArray(Disk[]::new));
     assertThat(known.all()).hasSize(Disks.MAX_DISKS);

@@ -19,8 +19,8 @@ import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberState;
 import dev.torc.cluster.network.wire.gossip.JoinRequest;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
-import dev.torc.cluster.network.wire.gossip.MemberClaim.Named;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice.Named;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -79,7 +79,7 @@ class StartTest {
 
   private void holds(List<Member> members, Origin origin) {
     directory = new Directory(directory.label(), directory.founder(), members, directory.topology(), origin,
-        directory.claim(),
+        directory.notice(),
         directory.hasLeft());
   }
 
@@ -120,9 +120,9 @@ class StartTest {
           done.add("RestoreIdentity " + it.self().generation());
           isMemberIn(1);
         }
-        case StartEffect.KeepClaim it ->
+        case StartEffect.KeepNotice it ->
           directory = new Directory(directory.label(), directory.founder(), directory.members(),
-              directory.topology(), directory.origin(), Optional.of(it.claim()), false);
+              directory.topology(), directory.origin(), Optional.of(it.notice()), false);
         case StartEffect.KeepOrigin it -> holds(directory.members(), it.origin());
         case StartEffect.ChooseBackup it -> {
           done.add("Choose " + it.cluster());
@@ -147,8 +147,8 @@ class StartTest {
     return done;
   }
 
-  private static MemberClaim claim(Member claimed, long sinceMillis) {
-    return new MemberClaim("torc", CLUSTER + 1, sinceMillis, Named.of(claimed), Named.of(PEER), PEER.id());
+  private static MembershipNotice notice(Member receiver, long sinceMillis) {
+    return new MembershipNotice("torc", CLUSTER + 1, sinceMillis, Named.of(receiver), Named.of(PEER), PEER.id());
   }
 
   @Test
@@ -366,8 +366,8 @@ class StartTest {
     answer(1, PEER, SELF);
     round();
     round();
-    var claim = new MemberClaim("torc", CLUSTER, 0, Named.of(SELF), Named.of(original), SELF.id());
-    assertThat(perform(start.onClaim(claim))).last().asString().contains("is a copy");
+    var notice = new MembershipNotice("torc", CLUSTER, 0, Named.of(SELF), Named.of(original), SELF.id());
+    assertThat(perform(start.onMembershipNotice(notice))).last().asString().contains("is a copy");
 
     start = start(false);
     alsoAnswer(Address.of(original), 1, original, PEER);
@@ -381,7 +381,8 @@ class StartTest {
     answer(1, PEER, SELF);
     round();
     round();
-    perform(start.onClaim(new MemberClaim("torc", CLUSTER, 0, Named.of(SELF), Named.of(original), SELF.id())));
+    perform(start
+        .onMembershipNotice(new MembershipNotice("torc", CLUSTER, 0, Named.of(SELF), Named.of(original), SELF.id())));
     start = start(false);
     assertThat(round()).containsExactly("MEMBER");
     round();
@@ -419,10 +420,10 @@ class StartTest {
     round();
     round();
 
-    assertThat(perform(start.onClaim(claim(SELF, 1_001)))).isEmpty();
-    assertThat(perform(start.onClaim(claim(at(1, 1, "elsewhere"), 999)))).isEmpty();
-    assertThat(perform(start.onClaim(claim(at(4, 1, "host1"), 999)))).isEmpty();
-    assertThat(perform(start.onClaim(claim(SELF, 999)))).hasSize(2).startsWith("Close").last().asString()
+    assertThat(perform(start.onMembershipNotice(notice(SELF, 1_001)))).isEmpty();
+    assertThat(perform(start.onMembershipNotice(notice(at(1, 1, "elsewhere"), 999)))).isEmpty();
+    assertThat(perform(start.onMembershipNotice(notice(at(4, 1, "host1"), 999)))).isEmpty();
+    assertThat(perform(start.onMembershipNotice(notice(SELF, 999)))).hasSize(2).startsWith("Close").last().asString()
         .contains("the cluster 11", "the older cluster 12", "torc.claim");
   }
 
@@ -433,7 +434,7 @@ class StartTest {
     round();
     round();
 
-    assertThat(perform(start.onClaim(claim(SELF, 0)))).isEmpty();
+    assertThat(perform(start.onMembershipNotice(notice(SELF, 0)))).isEmpty();
   }
 
   private void restoresWith(Member... others) {

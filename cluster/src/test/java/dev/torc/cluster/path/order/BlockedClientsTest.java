@@ -22,7 +22,7 @@ class BlockedClientsTest {
   private final BlockedClients clients = new BlockedClients();
   private final List<String> called = new ArrayList<>();
 
-  private BlockedClients.Place enter(long client, Key... keys) {
+  private BlockedClients.KeyWaiter enter(long client, Key... keys) {
     return clients.enter(client, List.of(keys), 10 * client, new BlockedClients.Command() {
       @Override
       public void onElements(List<Key> some) {
@@ -36,10 +36,10 @@ class BlockedClientsTest {
     });
   }
 
-  private BlockedClients.Place waiting(long client, Key... keys) {
-    var place = enter(client, keys);
-    assertThat(place.onNothing()).isEmpty();
-    return place;
+  private BlockedClients.KeyWaiter waiting(long client, Key... keys) {
+    var waiter = enter(client, keys);
+    assertThat(waiter.onNothing()).isEmpty();
+    return waiter;
   }
 
   @Test
@@ -126,9 +126,9 @@ class BlockedClientsTest {
 
   @Test
   void aClientIsEndedByItsId() {
-    var place = waiting(1, A);
+    var waiter = waiting(1, A);
     assertThat(clients.end(1, Optional.empty())).isTrue();
-    place.leave(Optional.empty());
+    waiter.leave(Optional.empty());
     assertThat(clients.end(1, Optional.empty())).isFalse();
     assertThat(called).containsExactly("1 ends");
     assertThat(clients.isAwaited()).isFalse();
@@ -207,7 +207,7 @@ class BlockedClientsTest {
   void aPollIsMadeAlsoWhileTheFirstWorkerAlwaysHasANotice() {
     var keys = IntStream.rangeClosed(0, BlockedClients.FEW_KEYS).mapToObj(i -> Key.of(Bytes.of("k" + i)))
         .toArray(Key[]::new);
-    var places = IntStream.range(0, 600).mapToObj(i -> waiting(i, keys)).toList();
+    var waiters = IntStream.range(0, 600).mapToObj(i -> waiting(i, keys)).toList();
     var open = new ArrayDeque<Runnable>();
     boolean hasTried = false;
     for (int job = 0; job < 500 && !hasTried; job++) {
@@ -216,10 +216,10 @@ class BlockedClientsTest {
         clients.poll(keys[0]);
       }
       for (var call : called) {
-        var place = places.get(Integer.parseInt(call.split(" ")[0]));
-        var selected = place.select();
+        var waiter = waiters.get(Integer.parseInt(call.split(" ")[0]));
+        var selected = waiter.select();
         hasTried |= selected.isEmpty() || selected.contains(keys[0]);
-        open.add(() -> place.leave(selected.stream().findFirst()));
+        open.add(() -> waiter.leave(selected.stream().findFirst()));
       }
       called.clear();
       if (open.size() > 3) {

@@ -63,7 +63,7 @@ class KeyOrderModelTest {
     private final List<Command> commands;
     private final List<Boolean> instant;
     private final KeyOrder order = new KeyOrder();
-    private final List<KeyOrder.Claim> claims = new ArrayList<>();
+    private final List<KeyOrder.OrderEntry> entries = new ArrayList<>();
     private final List<Integer> started = new ArrayList<>();
     private final TreeSet<Integer> finished = new TreeSet<>();
 
@@ -74,7 +74,7 @@ class KeyOrderModelTest {
 
     List<Integer> choices() {
       var choices = new ArrayList<Integer>();
-      if (claims.size() < commands.size()) {
+      if (entries.size() < commands.size()) {
         choices.add(ARRIVAL);
       }
       started.stream().filter(i -> !finished.contains(i)).forEach(choices::add);
@@ -86,9 +86,9 @@ class KeyOrderModelTest {
         finish(choice);
         return;
       }
-      int number = claims.size();
-      claims.add(order.claim(commands.get(number), false, false, asOrdered -> start(number)));
-      order.submit(claims.get(number));
+      int number = entries.size();
+      entries.add(order.newEntry(commands.get(number), false, false, asOrdered -> start(number)));
+      order.submit(entries.get(number));
     }
 
     private void start(int number) {
@@ -100,14 +100,14 @@ class KeyOrderModelTest {
 
     private void finish(int number) {
       finished.add(number);
-      claims.get(number).done();
+      entries.get(number).done();
     }
 
     void check() {
       assertThat(started).as("started once").doesNotHaveDuplicates();
       assertThat(overtakenWrites()).as("%s of %s", started, commands).isEmpty();
       var expected = new TreeSet<>(finished);
-      IntStream.range(0, claims.size()).filter(i -> !isHindered(i)).forEach(expected::add);
+      IntStream.range(0, entries.size()).filter(i -> !isHindered(i)).forEach(expected::add);
       assertThat(new TreeSet<>(started)).as("of %s, %s finished", commands, finished).isEqualTo(expected);
     }
 

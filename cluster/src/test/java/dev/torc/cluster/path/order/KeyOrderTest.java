@@ -15,7 +15,7 @@ public class KeyOrderTest {
 
   private final KeyOrder order = new KeyOrder();
   private final List<String> started = new ArrayList<>();
-  private final List<KeyOrder.Claim> claims = new ArrayList<>();
+  private final List<KeyOrder.OrderEntry> entries = new ArrayList<>();
 
   @Test
   void commandsOnDifferentKeysRunAtOnce() {
@@ -192,7 +192,7 @@ public class KeyOrderTest {
   /** INCR stands for the ordered commands. */
   private void submit(String... lines) {
     for (var line : lines) {
-      var claim = order.claim(parse(line), line.startsWith("INCR"), false, new KeyOrder.Waiting() {
+      var entry = order.newEntry(parse(line), line.startsWith("INCR"), false, new KeyOrder.Waiting() {
         @Override
         public void start(boolean asOrdered) {
           started.add(asOrdered && !line.startsWith("INCR") ? line + " joined" : line);
@@ -206,22 +206,22 @@ public class KeyOrderTest {
         @Override
         public boolean isWithinSlot() { return line.contains("{"); }
       });
-      claims.add(claim);
-      order.submit(claim);
+      entries.add(entry);
+      order.submit(entry);
     }
   }
 
   private void submitInstant(String line) {
-    var claim = new KeyOrder.Claim[1];
-    claim[0] = order.claim(parse(line), false, false, asOrdered -> {
+    var entry = new KeyOrder.OrderEntry[1];
+    entry[0] = order.newEntry(parse(line), false, false, asOrdered -> {
       started.add(line);
-      claim[0].done();
+      entry[0].done();
     });
-    order.submit(claim[0]);
+    order.submit(entry[0]);
   }
 
   private void done(int number) {
-    claims.get(number).done();
+    entries.get(number).done();
   }
 
   public static Command parse(String line) {

@@ -207,7 +207,7 @@ public final class SimConnection implements Caller {
     private final Consumer<ProgramResult> onResult;
     private final Consumer<SimReply> reply;
     private CommandPath path;
-    private KeyOrder.Claim claim;
+    private KeyOrder.OrderEntry orderEntry;
     private Optional<Admission.Ticket> ticket = Optional.empty();
 
     private Running(String text, Program.Work program, Command command, ConnectionTerms by,
@@ -227,8 +227,8 @@ public final class SimConnection implements Caller {
       loop.later(() -> {
         path = cluster.mutant().path(command, keys.paths().choose(row, command, by));
         var within = cluster.mutant().order(order);
-        claim = within.claim(command, path instanceof CommandPath.Ordered, by.session().isPresent(), this);
-        within.submit(claim);
+        orderEntry = within.newEntry(command, path instanceof CommandPath.Ordered, by.session().isPresent(), this);
+        within.submit(orderEntry);
       });
     }
 
@@ -301,19 +301,19 @@ public final class SimConnection implements Caller {
           .check(refusal -> answer(refusal.orElse(RespValue.OK)));
     }
 
-    private void sendProgram(Line.Place place) {
+    private void sendProgram(Line.LineEntry entry) {
       var texts = program instanceof Program.Call it ? Map.of(it.sha1(), Bytes.EMPTY) : Map.<String, Bytes>of();
-      place.send(keys.work(program, SimPrograms.keys(program).map(by::key).toList(), texts,
+      entry.send(keys.work(program, SimPrograms.keys(program).map(by::key).toList(), texts,
           SimPrograms.onlyReads(program), by), result -> {
             onResult.accept(result);
-            place.answer(ProgramReplies.of(result));
-          }, place::fail);
+            entry.answer(ProgramReplies.of(result));
+          }, entry::fail);
     }
 
     private void answer(RespValue value) {
       ticket.ifPresent(Admission.Ticket::end);
       reply.accept(SimReply.of(value));
-      claim.done();
+      orderEntry.done();
     }
 
     @Override

@@ -382,7 +382,7 @@ public final class CausalOracle {
   }
 
   /**
-   * The version vector became shorter. It may claim writes that were lost, but none that any node still holds.
+   * The version vector became shorter. It may cover writes that were lost, but none that any node still holds.
    *
    * @param held the siblings that any node holds, also as a hint
    */

@@ -211,8 +211,8 @@ public final class KeyHistory {
 
   public void check(String holder, StoredRecord record, BitSet known, Violations violations) {
     var covered = covered(record.version());
-    violations.check(isWithin(covered, known), Invariant.VERSIONS_CLAIM_WHAT_WAS_SEEN,
-        () -> holder + " claims " + names(covered, known) + " in " + record);
+    violations.check(isWithin(covered, known), Invariant.VERSIONS_COVER_WHAT_WAS_SEEN,
+        () -> holder + " covers " + names(covered, known) + " in " + record);
     var remembered = without(known, reaped);
     violations.check(isWithin(remembered, covered), Invariant.NOTHING_SEEN_IS_FORGOTTEN,
         () -> holder + " lacks " + names(remembered, covered) + " in " + record);

@@ -18,7 +18,7 @@ public enum Invariant {
   /** A sibling has the expiry of the last change that has seen it, if its replica has seen that change. */
   LAST_EXPIRY_HOLDS,
   /** A version vector covers only dots that its replica has seen. */
-  VERSIONS_CLAIM_WHAT_WAS_SEEN,
+  VERSIONS_COVER_WHAT_WAS_SEEN,
   /** A version vector covers each dot that its replica has seen. */
   NOTHING_SEEN_IS_FORGOTTEN,
   /** A dot belongs to one write, and is later than the dots of all writes which that write had seen. */

@@ -95,7 +95,7 @@ final class BatchMutants {
   }
 
   /** A recovery commits without the votes of majorities. */
-  static final class ClaimsAVote extends OfAnswers {
+  static final class FakesAVote extends OfAnswers {
     @Override
     StoreAnswer answer(SimNode node, BatchStep step, StoreAnswer answer) {
       return answer instanceof BatchAnswer.Promised it ? new BatchAnswer.Promised(true, it.accepted()) : answer;

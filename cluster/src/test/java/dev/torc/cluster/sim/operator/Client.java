@@ -18,8 +18,8 @@ import java.util.Map;
 /** Writes, deletes and reads at QUORUM through any running node, and judges the answers. Each key is written once. */
 final class Client {
   private static final long THINK_MILLIS = 150;
-  /** Within this time, a member claims a node that it reaches. */
-  private static final long CLAIM_MILLIS = 10_000;
+  /** Within this time, a member notifies a node that it reaches. */
+  private static final long NOTICE_MILLIS = 10_000;
 
   private final Site site;
   private final RandomStream random;
@@ -104,7 +104,7 @@ final class Client {
         answered.run();
         boolean isLive = found.record().isLive(site.now().wallMillis());
         boolean isExcused = node.cluster() != site.cluster
-            && site.kernel.now() - reachedMillis.getOrDefault(node, site.kernel.now()) < CLAIM_MILLIS;
+            && site.kernel.now() - reachedMillis.getOrDefault(node, site.kernel.now()) < NOTICE_MILLIS;
         Law.NO_DELETED_KEY_IS_BACK.require(!wasDeleted || !isLive, "key " + key + " at " + node.machine);
         Law.NO_WRITE_READS_AS_NIL.require(isLive || !written.contains(key) || isExcused,
             "key " + key + " at " + node.machine);

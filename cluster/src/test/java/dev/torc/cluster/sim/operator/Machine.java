@@ -13,7 +13,7 @@ import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.wire.gossip.JoinRequest;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.cluster.sim.kernel.RandomStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -147,7 +147,7 @@ final class Machine {
 
   private void perform(StartEffect effect) {
     if (!(effect instanceof StartEffect.Read || effect instanceof StartEffect.Ask
-        || effect instanceof StartEffect.SendClaim)) {
+        || effect instanceof StartEffect.SendNotice)) {
       site.trace(this + " " + described(effect));
     }
     switch (effect) {
@@ -156,9 +156,9 @@ final class Machine {
           () -> start.onWrites(!volume.store.records().isEmpty() && site.mutant != StartMutant.ABANDONS_WRITES));
       case StartEffect.Ask ask -> ask(ask.nodes());
       case StartEffect.Join join -> join(join.member());
-      case StartEffect.SendClaim it -> send(it.to(), it.claim());
+      case StartEffect.SendNotice it -> send(it.to(), it.notice());
       case StartEffect.KeepOrigin it -> volume.origin = it.origin();
-      case StartEffect.KeepClaim it -> volume.claim = Optional.of(it.claim());
+      case StartEffect.KeepNotice it -> volume.notice = Optional.of(it.notice());
       case StartEffect.KeepPolicies it -> volume.policies = volume.policies.merge(it.policies());
       case StartEffect.RestoreIdentity it -> volume.identity = site.mutant == StartMutant.PUBLISHES_BEFORE_ITS_IDENTITY
           ? Optional.of(new Volume.Identity(site.newId(), 0))
@@ -210,7 +210,7 @@ final class Machine {
     return site.mutant != StartMutant.TAKES_ANY_EPOCH_FOR_LATER
         ? read
         : new Directory(read.label(), read.founder(), read.members(),
-            read.topology().map(it -> it.without(it.members(), Topology.FIRST_EPOCH)), read.origin(), read.claim(),
+            read.topology().map(it -> it.without(it.members(), Topology.FIRST_EPOCH)), read.origin(), read.notice(),
             read.hasLeft());
   }
 
@@ -248,14 +248,14 @@ final class Machine {
         () -> start == process && isWaiting[0], answer -> answered.accept(Optional.of(answer))));
   }
 
-  private void send(Address to, MemberClaim claim) {
-    boolean isToCopy = claim.claimed().name().equals(settings.name);
-    if (site.mutant != (isToCopy ? StartMutant.ENDURES_ITS_COPY : StartMutant.SENDS_NO_CLAIMS)) {
+  private void send(Address to, MembershipNotice notice) {
+    boolean isToCopy = notice.receiver().name().equals(settings.name);
+    if (site.mutant != (isToCopy ? StartMutant.ENDURES_ITS_COPY : StartMutant.SENDS_NO_NOTICES)) {
       var sent = site.mutant != StartMutant.YIELDS_TO_YOUNGER_CLUSTERS
-          ? MemberClaim.decode(claim.encode())
-          : new MemberClaim(claim.cluster(), claim.founders(), 0, claim.claimed(), claim.claimant(),
-              claim.claimantId());
-      site.reached(this, to).ifPresent(other -> other.machine.post(other, its -> its.onClaim(sent)));
+          ? MembershipNotice.decode(notice.encode())
+          : new MembershipNotice(notice.cluster(), notice.founders(), 0, notice.receiver(), notice.sender(),
+              notice.senderId());
+      site.reached(this, to).ifPresent(other -> other.machine.post(other, its -> its.onMembershipNotice(sent)));
     }
   }
 

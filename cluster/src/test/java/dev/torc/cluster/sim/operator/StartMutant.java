@@ -15,8 +15,8 @@ enum StartMutant {
   FOUNDS_AFTER_SILENCE(Mistake.JOIN, Law.SILENCE_FOUNDS_NOTHING),
   /** A founder publishes its set with an identity that is only in memory. */
   PUBLISHES_BEFORE_ITS_IDENTITY(Mistake.RESTART, Law.THE_CLUSTER_SERVES_AGAIN),
-  SENDS_NO_CLAIMS(Mistake.NO_VOLUME, Law.NO_WRITE_READS_AS_NIL),
-  /** Each claim seems to come from an older cluster. */
+  SENDS_NO_NOTICES(Mistake.NO_VOLUME, Law.NO_WRITE_READS_AS_NIL),
+  /** Each membership notice seems to come from an older cluster. */
   YIELDS_TO_YOUNGER_CLUSTERS(Mistake.NO_VOLUME, Law.THE_CLUSTER_SERVES_AGAIN),
   ABANDONS_WRITES(Mistake.NO_VOLUME, Law.NO_WRITE_IS_ABANDONED),
   /** A directory that takes over an identity does not note that it lacks the member's writes. */

@@ -13,7 +13,7 @@ import dev.torc.cluster.membership.copies.DiskVerdict;
 import dev.torc.cluster.membership.start.Directory;
 import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.cluster.network.message.Member;
-import dev.torc.cluster.network.wire.gossip.MemberClaim;
+import dev.torc.cluster.network.wire.gossip.MembershipNotice;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +33,7 @@ final class Volume {
   Optional<Topology> topology = Optional.empty();
   Optional<AcceptorState> votes = Optional.empty();
   Directory.Origin origin = Directory.Origin.UNKNOWN;
-  Optional<MemberClaim> claim = Optional.empty();
+  Optional<MembershipNotice> notice = Optional.empty();
   PolicyTable policies = PolicyTable.EMPTY;
   boolean hasLeft;
   /** Whether the disk is 70 % full, and an outdated database holds that space. */
@@ -58,7 +58,7 @@ final class Volume {
     copy.topology = topology;
     copy.votes = votes;
     copy.origin = origin;
-    copy.claim = claim;
+    copy.notice = notice;
     copy.policies = policies;
     copy.hasLeft = hasLeft;
     copy.store.continueFrom(store);
@@ -68,7 +68,7 @@ final class Volume {
 
   Directory read() {
     return new Directory(identity.map(it -> new DirectoryLabel(it.id, it.generation, store.disks().known())),
-        candidate.map(Identity::id), members, topology, origin, claim, hasLeft);
+        candidate.map(Identity::id), members, topology, origin, notice, hasLeft);
   }
 
   long cluster() {
@@ -101,7 +101,7 @@ final class Volume {
             .write(known.with(former.id(), Disks.of(known.of(former.id()).next(site.now().wallMillis())))),
         () -> candidate = Optional.empty(), () -> topology = state.topology(),
         () -> members = state.entries().stream().map(it -> it.id().equals(former.id()) ? former : it).toList(),
-        () -> identity = Optional.of(new Identity(former.id(), former.generation())), () -> claim = Optional.empty());
+        () -> identity = Optional.of(new Identity(former.id(), former.generation())), () -> notice = Optional.empty());
   }
 
   List<Runnable> abandon() {

@@ -146,12 +146,12 @@ public final class Arguments {
 
   /** @param level 1 for the place of the call, 2 for the place that called that function, and so on */
   public LuaError error(String message, int level) {
-    return machine.faults().withoutPlace(machine.faults().where(level) + message);
+    return machine.faults().withoutPosition(machine.faults().where(level) + message);
   }
 
   /** An error without a place. C raises such ones where a library uses an operator of the language. */
   public LuaError fault(String message) {
-    return machine.faults().withoutPlace(message);
+    return machine.faults().withoutPosition(message);
   }
 
   /** Raises {@link #wrong} if the condition holds. Lua's own libraries have {@code luaL_argcheck} for that. */

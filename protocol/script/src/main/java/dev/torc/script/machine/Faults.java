@@ -26,11 +26,11 @@ final class Faults {
 
   /** An error of an operator. It names the line, unless a library function runs. */
   LuaError of(String message) {
-    return withoutPlace(isInScript() ? machine.frame().position() + ": " + message : message);
+    return withoutPosition(isInScript() ? machine.frame().position() + ": " + message : message);
   }
 
-  /** An error without a place. */
-  LuaError withoutPlace(String message) {
+  /** An error without a position. */
+  LuaError withoutPosition(String message) {
     machine.spend(ERROR_STEPS);
     return new LuaError(LuaString.of(LuaString.bytes(message), machine.memory()));
   }
@@ -70,7 +70,7 @@ final class Faults {
     };
   }
 
-  /** {@code user_script:3: }, or nothing if there is no such place. Level 1 has called the running function. */
+  /** {@code user_script:3: }, or nothing if there is no such position. Level 1 has called the running function. */
   String where(int level) {
     int left = level - (machine.running().caller() == null ? 2 : 1);
     if (left < 0) {

@@ -332,7 +332,7 @@ public final class Machine {
    */
   public Object resume(Coroutine resumed, Object[] values) {
     if (nestedCalls >= MAX_NESTED_CALLS) {
-      throw faults.withoutPlace("C stack overflow");
+      throw faults.withoutPosition("C stack overflow");
     }
     memory.charge((long) values.length * Integer.BYTES);
     var mark = mark();
@@ -418,13 +418,13 @@ public final class Machine {
   }
 
   /** The source and the line of an error that nothing has caught. */
-  public record Place(String source, int line) {}
+  public record SourceLine(String source, int line) {}
 
   /** Where the last error was raised, if nothing has caught it. Null if no function of the script runs. */
-  public Place placeOfError() {
+  public SourceLine lineOfError() {
     if (running != null && running.caller() == null) {
-      return new Place("=[C]", -1);
+      return new SourceLine("=[C]", -1);
     }
-    return frame == null ? null : new Place(frame.prototype.source(), frame.prototype.line(frame.at - 1));
+    return frame == null ? null : new SourceLine(frame.prototype.source(), frame.prototype.line(frame.at - 1));
   }
 }

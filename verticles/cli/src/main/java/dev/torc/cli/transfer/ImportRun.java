@@ -216,7 +216,7 @@ final class ImportRun {
         context.selection().toString().isEmpty() ? files.stream().mapToLong(FileSource::elements).sum() : -1);
     loadEach(files.size(), hasCommands, new KeyLoader.Counts(elements, true),
         (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
-            context.selection(), new FilePlaces(loader, elements)));
+            context.selection(), new ResumingSink(loader, elements)));
   }
 
   private void scan(List<RedisSource.Shard> shards) {
@@ -248,13 +248,13 @@ final class ImportRun {
   }
 
   /** A place in a file is the number of keys before it. The keys before the saved place are left out. */
-  private static final class FilePlaces implements KeySink {
+  private static final class ResumingSink implements KeySink {
     private final KeyLoader loader;
     private final AtomicLong elements;
     private final long first;
     private long keys;
 
-    private FilePlaces(KeyLoader loader, AtomicLong elements) {
+    private ResumingSink(KeyLoader loader, AtomicLong elements) {
       this.loader = loader;
       this.elements = elements;
       this.first = loader.savedPlace().isEmpty() ? 0 : Long.parseLong(loader.savedPlace());

@@ -328,7 +328,7 @@ final class CommandDispatch {
     private boolean isSent;
     private long ticket = NO_TICKET;
     private ReplyMode mode;
-    private KeyOrder.Claim claim;
+    private KeyOrder.OrderEntry orderEntry;
     /** Null unless it has passed the {@link Entrance}. */
     private Admission.Ticket admitted;
     private boolean isInRun;
@@ -391,8 +391,8 @@ final class CommandDispatch {
       } else if (!isPlain && CommandHandler.isAwaited(command)) {
         awaited = this;
       }
-      claim = order.claim(command, isProgram, terms.session().isPresent(), this);
-      order.submit(claim);
+      orderEntry = order.newEntry(command, isProgram, terms.session().isPresent(), this);
+      order.submit(orderEntry);
       isQueued = true;
     }
 
@@ -665,8 +665,8 @@ final class CommandDispatch {
       if (loop.meters().slowLog().takes(nanos, startNanos + nanos)) {
         logSlow(nanos);
       }
-      if (claim != null) {
-        claim.done();
+      if (orderEntry != null) {
+        orderEntry.done();
       }
       turns.onReply();
     }

@@ -35,10 +35,10 @@ final class ScriptCalls {
    * @param command EVAL, EVALSHA or FCALL
    * @param failed gets the error of the command
    */
-  void find(Command command, Line.Place place, Consumer<Found> next, Consumer<RespValue> failed) {
+  void find(Command command, Line.LineEntry entry, Consumer<Found> next, Consumer<RespValue> failed) {
     switch (command) {
       case ScriptCommand.Eval eval when eval.isSha() ->
-        findBySha(eval.script(), place, known -> check(eval, known, next, failed), failed);
+        findBySha(eval.script(), entry, known -> check(eval, known, next, failed), failed);
       case ScriptCommand.Eval eval -> scripts.compile(eval.script(), known -> check(eval, known, next, failed), failed);
       case FunctionCommand.Call call -> functions.find(call,
           found -> next.accept(new Found(new Program.Call(found.library().sha1(), found.function().name(),
@@ -50,15 +50,15 @@ final class ScriptCalls {
   }
 
   /** The copy of the text that counts until the command leaves its line. That of EVAL counts as an argument. */
-  Bytes hold(Command command, Found found, Line.Place place) {
+  Bytes hold(Command command, Found found, Line.LineEntry entry) {
     return command instanceof ScriptCommand.Eval eval && !eval.isSha()
         ? eval.script()
-        : texts.hold(found.call().sha1(), found.text(), place::atLeave);
+        : texts.hold(found.call().sha1(), found.text(), entry::atLeave);
   }
 
   /** An earlier EVAL of the pipeline may still compile the script. */
-  private void findBySha(Bytes sha, Line.Place place, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
-    scripts.find(sha, next, error -> place
+  private void findBySha(Bytes sha, Line.LineEntry entry, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
+    scripts.find(sha, next, error -> entry
         .afterEarlierPrograms(() -> scripts.cached(sha).ifPresentOrElse(next, () -> failed.accept(error))));
   }
 

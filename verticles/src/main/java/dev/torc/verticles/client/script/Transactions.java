@@ -89,15 +89,15 @@ final class Transactions {
     var added = watch.keys().stream().distinct().map(by::key).filter(key -> !by.watched().containsKey(key)).toList();
     connection.session().checkRoomToWatch(added);
     var program = new Program.Watch(added.stream().map(Key::bytes).toList());
-    keys.lines().enter(connection, by, reply, place -> place.send(keys.work(program, added, Map.of(), true, by),
+    keys.lines().enter(connection, by, reply, entry -> entry.send(keys.work(program, added, Map.of(), true, by),
         result -> {
           var all = new LinkedHashMap<>(by.watched());
           for (int i = 0; i < result.fingerprints().size(); i++) {
             all.put(added.get(i), result.fingerprints().get(i));
           }
           connection.session().watch(all);
-          place.answer(ProgramReplies.of(result));
-        }, place::fail));
+          entry.answer(ProgramReplies.of(result));
+        }, entry::fail));
   }
 
   private void exec(TransactionCommand.Exec exec, ClientConnection connection, ConnectionTerms by,
@@ -160,7 +160,7 @@ final class Transactions {
     private final List<ProgramResult.Message> published = new ArrayList<>();
     private final List<Key> declared = new ArrayList<>();
     private final Map<String, Bytes> texts = new HashMap<>();
-    private Line.Place place;
+    private Line.LineEntry entry;
     private long sentMillis;
     private int database;
     private boolean onlyReads = true;
@@ -173,8 +173,8 @@ final class Transactions {
       this.database = by.database();
     }
 
-    void begin(Line.Place inLine) {
-      place = inLine;
+    void begin(Line.LineEntry inLine) {
+      entry = inLine;
       InTurn.run(commands.size(), this::prepare, this::send);
     }
 
@@ -182,7 +182,7 @@ final class Transactions {
       var command = commands.get(step);
       declared.addAll(KeyCommands.keys(command, database));
       if (ProgramSteps.isCall(command)) {
-        calls.find(command, place, found -> {
+        calls.find(command, entry, found -> {
           steps.add(found.call());
           keepText(command, found);
           onlyReads &= found.call().isReadOnly();
@@ -190,7 +190,7 @@ final class Transactions {
         }, error -> {
           if (by.requestId().isPresent() || (error instanceof RespValue.Error it && it.abortsTransaction())) {
             // Another attempt may find the code. With an id, all attempts would also share one reply.
-            place.answer(error);
+            entry.answer(error);
             return;
           }
           runLater(step, new Command.Answered(error));
@@ -218,7 +218,7 @@ final class Transactions {
       if (!texts.isEmpty() && command instanceof ScriptCommand.Eval eval && eval.isSha()) {
         by.memory().charge(found.text().size());
       }
-      texts.put(found.call().sha1(), calls.hold(command, found, place));
+      texts.put(found.call().sha1(), calls.hold(command, found, entry));
     }
 
     private void runLater(int step, Command command) {
@@ -239,8 +239,8 @@ final class Transactions {
       });
       var work = keys.work(new Program.Transaction(watched, steps), declared, texts, onlyReads, by);
       boolean usesAnyKey = commands.stream().anyMatch(ProgramSteps::usesAnyKey);
-      keys.refusalOfSlots(declared).ifPresentOrElse(error -> place.answer(RespValue.error(error)),
-          () -> place.publishing(published).send(usesAnyKey ? work.onAnyKey() : work, this::onResult, place::fail));
+      keys.refusalOfSlots(declared).ifPresentOrElse(error -> entry.answer(RespValue.error(error)),
+          () -> entry.publishing(published).send(usesAnyKey ? work.onAnyKey() : work, this::onResult, entry::fail));
     }
 
     private void onResult(ProgramResult result) {
@@ -249,7 +249,7 @@ final class Transactions {
       // There are no elements after an error, or after a change of a watched key.
       var elements = isComplete ? Optional.<List<RespValue>>empty() : RespInput.elements(result.reply());
       if (elements.isEmpty()) {
-        place.answer(ProgramReplies.of(result));
+        entry.answer(ProgramReplies.of(result));
         return;
       }
       if (database != by.database()) {
@@ -257,7 +257,7 @@ final class Transactions {
       }
       var replies = new ArrayList<>(elements.get());
       for (int i = 0; i < published.size(); i++) {
-        replies.set(published.get(i).step(), place.receivers(i));
+        replies.set(published.get(i).step(), entry.receivers(i));
       }
       InTurn.run(later.size(), (number, next) -> {
         var it = later.get(number);
@@ -265,7 +265,7 @@ final class Transactions {
           replies.set(it.step, counted(answer, by));
           next.run();
         });
-      }, () -> place.answer(RespValue.array(replies)));
+      }, () -> entry.answer(RespValue.array(replies)));
     }
   }
 

@@ -51,7 +51,7 @@ public final class DiskCodec {
   private static void write(Disk disk, ByteWriter out) {
     out.varint(disk.id()).varint(disk.number()).all(disk.gaps(),
         (gap, to) -> to.varint(gap.after()).varint(gap.before()));
-    write(disk.claimed(), out);
+    write(disk.acquired(), out);
   }
 
   private static Disk readDisk(ByteReader in) {

@@ -82,8 +82,9 @@ public final class BackupNode implements AutoCloseable {
     try (var cluster = access()) {
       ExportCommand.write(cluster, selection::includes, to.keys(), report);
       to.siblings().write(out -> KeySiblings.scan(cluster.connect(), selection::includes, report, found -> {
-        found.hiddenType().ifPresent(type -> report.problem("skipped a sibling of " + found.siblings().place().key()
-            + ": it is a " + type + " behind a later write. Only a restore keeps it"));
+        found.hiddenType()
+            .ifPresent(type -> report.problem("skipped a sibling of " + found.siblings().keyOrField().key()
+                + ": it is a " + type + " behind a later write. Only a restore keeps it"));
         if (found.siblings().hiddenValues() > 0) {
           out.accept(found.siblings());
         }

@@ -157,7 +157,7 @@ public final class ExportCommand extends Subcommand {
     var example = new AtomicReference<DumpedPart.Head>();
     var error = KeySiblings.scan(cluster.connect(), (database, name) -> true, report, found -> {
       values.addAndGet(found.siblings().hiddenValues() + (found.hiddenType().isPresent() ? 1 : 0));
-      example.set(found.siblings().place().key());
+      example.set(found.siblings().keyOrField().key());
     });
     var why = ". An RDB file holds only the latest value of a key or field. A backup keeps all";
     if (error.isPresent()) {

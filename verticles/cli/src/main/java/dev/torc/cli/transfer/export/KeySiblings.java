@@ -23,12 +23,12 @@ import java.util.stream.Stream;
  *
  * @param values the latest comes first. They lack collections, and the deletions that hide no value
  */
-public record KeySiblings(Place place, List<Value> values) {
+public record KeySiblings(KeyOrField keyOrField, List<Value> values) {
   /** So many keys are read or written in one pipeline. */
   static final int KEYS_AT_ONCE = 32;
 
-  public record Place(DumpedPart.Head key, Optional<Bytes> field) {
-    /** A command of the group KV on this place. The words follow the key. */
+  public record KeyOrField(DumpedPart.Head key, Optional<Bytes> field) {
+    /** A command of the group KV on this key or field. The words follow the key. */
     public List<Bytes> command(String name, Object... more) {
       return Stream.of(words(name, key.name()), words(more), field.map(it -> words("FIELD", it)).orElse(List.of()),
           words("LEVEL", "QUORUM")).flatMap(List::stream).toList();
@@ -40,9 +40,9 @@ public record KeySiblings(Place place, List<Value> values) {
     }
 
     /** As an item of KV.SCAN SIBLINGS. */
-    static Place of(RespValue listed) {
+    static KeyOrField of(RespValue listed) {
       var items = Answers.items(listed);
-      return new Place(new DumpedPart.Head((int) Answers.number(items.get(0)), Answers.bytes(items.get(1)), 0),
+      return new KeyOrField(new DumpedPart.Head((int) Answers.number(items.get(0)), Answers.bytes(items.get(1)), 0),
           optional(items.get(2)));
     }
   }
@@ -56,7 +56,7 @@ public record KeySiblings(Place place, List<Value> values) {
   }
 
   /**
-   * What a server has at a place.
+   * What a server has in a key or field.
    *
    * @param reply of KV.GET. After an error there are no siblings
    * @param exists whether the key has a value or a sibling, of any type
@@ -75,11 +75,12 @@ public record KeySiblings(Place place, List<Value> values) {
     long nowMillis = SystemClock.wallMillis();
     var kept = values.stream()
         .map(it -> it.expiresAtMillis != 0 && it.expiresAtMillis <= nowMillis ? Value.DELETION : it)
-        .filter(it -> it.bytes.isPresent() || place.field.isEmpty()).collect(Collectors.toCollection(ArrayList::new));
+        .filter(it -> it.bytes.isPresent() || keyOrField.field.isEmpty())
+        .collect(Collectors.toCollection(ArrayList::new));
     while (!kept.isEmpty() && kept.getLast().bytes.isEmpty()) {
       kept.removeLast();
     }
-    return new KeySiblings(place, kept);
+    return new KeySiblings(keyOrField, kept);
   }
 
   /** The number of values that GET or HGET does not return. */
@@ -109,31 +110,31 @@ public record KeySiblings(Place place, List<Value> values) {
         return Optional.of(error.text());
       }
       cursor = Answers.text(Answers.items(reply).getFirst());
-      var places = Answers.items(Answers.items(reply).getLast()).stream().map(Place::of)
+      var keysOrFields = Answers.items(Answers.items(reply).getLast()).stream().map(KeyOrField::of)
           .filter(it -> isWanted.test(it.key.database(), it.key.name())).toList();
-      for (var found : read(server, places)) {
+      for (var found : read(server, keysOrFields)) {
         if (found.siblings.hiddenValues() > 0 || found.hiddenType().isPresent()) {
           each.accept(found);
         } else if (found.reply instanceof RespValue.Error error && !Answers.isError(error, "WRONGTYPE")) {
-          report.problem("skipped the siblings of " + found.siblings.place.key + ": " + error.text());
+          report.problem("skipped the siblings of " + found.siblings.keyOrField.key + ": " + error.text());
         }
       }
-      seen.addAndGet(places.size());
+      seen.addAndGet(keysOrFields.size());
     } while (!cursor.equals(KeyScanner.START));
     return Optional.empty();
   }
 
-  /** The results are in the order of the places. */
-  public static List<Found> read(KeyServer server, List<Place> places) {
-    var found = new Found[places.size()];
-    places.stream().map(it -> it.key.database()).distinct().forEach(database -> {
-      var replies = server.ask(database, places.stream().filter(it -> it.key.database() == database)
+  /** The results are in the order of the argument. */
+  public static List<Found> read(KeyServer server, List<KeyOrField> keysOrFields) {
+    var found = new Found[keysOrFields.size()];
+    keysOrFields.stream().map(it -> it.key.database()).distinct().forEach(database -> {
+      var replies = server.ask(database, keysOrFields.stream().filter(it -> it.key.database() == database)
           .flatMap(it -> Stream.of(it.command("KV.GET"), it.expiryQuestion(), words("EXISTS", it.key.name()))).toList())
           .iterator();
       for (int i = 0; i < found.length; i++) {
-        if (places.get(i).key.database() == database) {
+        if (keysOrFields.get(i).key.database() == database) {
           var reply = replies.next();
-          var siblings = of(places.get(i), reply, replies.next());
+          var siblings = of(keysOrFields.get(i), reply, replies.next());
           found[i] = new Found(siblings, reply, !replies.next().equals(RespValue.ZERO) || !siblings.values.isEmpty());
         }
       }
@@ -142,10 +143,10 @@ public record KeySiblings(Place place, List<Value> values) {
   }
 
   /** KV.GET gives the time that each value has left. Only the visible value has an exact time. */
-  private static KeySiblings of(Place place, RespValue reply, RespValue expiry) {
+  private static KeySiblings of(KeyOrField keyOrField, RespValue reply, RespValue expiry) {
     var values = new ArrayList<Value>();
     if (reply instanceof RespValue.Error) {
-      return new KeySiblings(place, values);
+      return new KeySiblings(keyOrField, values);
     }
     long nowMillis = SystemClock.wallMillis();
     var visible = optional(Answers.field(reply, "value"));
@@ -165,7 +166,7 @@ public record KeySiblings(Place place, List<Value> values) {
         values.add(new Value(bytes, millis));
       }
     }
-    return new KeySiblings(place, hasVisible ? values : List.of()).current();
+    return new KeySiblings(keyOrField, hasVisible ? values : List.of()).current();
   }
 
   private static Optional<String> typeOf(RespValue sibling) {
@@ -179,15 +180,16 @@ public record KeySiblings(Place place, List<Value> values) {
   // ---- in a file
 
   RespValue toResp() {
-    var items = new ArrayList<>(List.of(RespValue.integer(place.key.database()), RespValue.bulk(place.key.name()),
-        place.field.map(RespValue::bulk).orElse(RespValue.NIL)));
+    var items = new ArrayList<>(
+        List.of(RespValue.integer(keyOrField.key.database()), RespValue.bulk(keyOrField.key.name()),
+            keyOrField.field.map(RespValue::bulk).orElse(RespValue.NIL)));
     values.forEach(it -> items.add(
         RespValue.array(it.bytes.map(RespValue::bulk).orElse(RespValue.NIL), RespValue.integer(it.expiresAtMillis))));
     return RespValue.array(items);
   }
 
   static KeySiblings ofResp(RespValue stored) {
-    return new KeySiblings(Place.of(stored), Answers.items(stored).stream().skip(3).map(Answers::items)
+    return new KeySiblings(KeyOrField.of(stored), Answers.items(stored).stream().skip(3).map(Answers::items)
         .map(it -> new Value(optional(it.getFirst()), Answers.number(it.getLast()))).toList());
   }
 }

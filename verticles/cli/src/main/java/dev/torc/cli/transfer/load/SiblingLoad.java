@@ -28,7 +28,7 @@ public record SiblingLoad(KeyServer target, TransferReport report) {
       if (replaces || !found.exists()) {
         out.accept(wanted);
       } else if (!isEqual(wanted, found)) {
-        report.skip(wanted.place().key(), EXISTS);
+        report.skip(wanted.keyOrField().key(), EXISTS);
       }
     })));
   }
@@ -36,7 +36,7 @@ public record SiblingLoad(KeyServer target, TransferReport report) {
   public void verify(SiblingFile all) {
     all.read(page -> compare(page, (wanted, found) -> {
       if (!isEqual(wanted, found)) {
-        report.problem(wanted.place().key() + " differs: it has other siblings");
+        report.problem(wanted.keyOrField().key() + " differs: it has other siblings");
       }
     }));
   }
@@ -62,8 +62,8 @@ public record SiblingLoad(KeyServer target, TransferReport report) {
     var written = new ArrayList<KeySiblings>();
     Map<Integer, List<List<Bytes>>> commands = new TreeMap<>();
     compare(page, (wanted, found) -> {
-      var key = wanted.place().key();
-      if (isEqual(wanted, found) || (wanted.place().field().isPresent() && found.siblings().values().isEmpty())) {
+      var key = wanted.keyOrField().key();
+      if (isEqual(wanted, found) || (wanted.keyOrField().field().isPresent() && found.siblings().values().isEmpty())) {
         return;
       }
       if (!replaces && isChanged(wanted, found)) {
@@ -76,7 +76,7 @@ public record SiblingLoad(KeyServer target, TransferReport report) {
       }
       written.add(wanted);
       commands.computeIfAbsent(key.database(), database -> new ArrayList<>())
-          .addAll(writes(wanted.place(), givesUp ? wanted.values().subList(0, 1) : wanted.values(), found));
+          .addAll(writes(wanted.keyOrField(), givesUp ? wanted.values().subList(0, 1) : wanted.values(), found));
     });
     commands.forEach(target::ask);
     return written;
@@ -89,19 +89,21 @@ public record SiblingLoad(KeyServer target, TransferReport report) {
         : !wanted.contents().containsAll(found.siblings().contents());
   }
 
-  private static List<List<Bytes>> writes(KeySiblings.Place place, List<KeySiblings.Value> values, Found found) {
+  private static List<List<Bytes>> writes(KeySiblings.KeyOrField keyOrField, List<KeySiblings.Value> values,
+      Found found) {
     if (found.reply() instanceof RespValue.Error) {
-      return Answers.isError(found.reply(), "WRONGTYPE") ? List.of(place.command("KV.DEL")) : List.of();
+      return Answers.isError(found.reply(), "WRONGTYPE") ? List.of(keyOrField.command("KV.DEL")) : List.of();
     }
     var writes = new ArrayList<List<Bytes>>();
     for (var value : values.reversed()) {
       var context = writes.isEmpty() ? Answers.bytes(Answers.field(found.reply(), "context")) : Bytes.EMPTY;
       if (value.bytes().isEmpty()) {
-        writes.add(place.command("KV.DEL", "CONTEXT", context));
+        writes.add(keyOrField.command("KV.DEL", "CONTEXT", context));
       } else if (value.expiresAtMillis() == 0) {
-        writes.add(place.command("KV.SET", value.bytes().get(), "CONTEXT", context));
+        writes.add(keyOrField.command("KV.SET", value.bytes().get(), "CONTEXT", context));
       } else {
-        writes.add(place.command("KV.SET", value.bytes().get(), "CONTEXT", context, "PXAT", value.expiresAtMillis()));
+        writes.add(
+            keyOrField.command("KV.SET", value.bytes().get(), "CONTEXT", context, "PXAT", value.expiresAtMillis()));
       }
     }
     return writes;
@@ -112,7 +114,7 @@ public record SiblingLoad(KeyServer target, TransferReport report) {
   }
 
   private void compare(List<KeySiblings> page, BiConsumer<KeySiblings, Found> each) {
-    var found = KeySiblings.read(target, page.stream().map(KeySiblings::place).toList()).iterator();
+    var found = KeySiblings.read(target, page.stream().map(KeySiblings::keyOrField).toList()).iterator();
     page.forEach(wanted -> each.accept(wanted, found.next()));
   }
 }

@@ -9,7 +9,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /** Elements in the order in which a cursor passes them. So a page costs what it contains. */
-final class PlaceIndex<T> {
+final class CursorIndex<T> {
   private final NavigableMap<Integer, Map<Bytes, T>> places = new TreeMap<>();
 
   /** @param element empty to remove it */

@@ -13,25 +13,25 @@ import java.util.Optional;
  * The settings of a node that are a part of the topology. A node keeps them at each start. They request a change only
  * if they differ from those at the last start. So a restart does not undo what an operator has changed since.
  */
-record ConfiguredPlace(int weight, String zone, String dataCenter, int replicas) {
+record ConfiguredTopology(int weight, String zone, String dataCenter, int replicas) {
   static final String FILE = "place";
   private static final int WORDS = 4;
 
-  static ConfiguredPlace of(NodeConfig config) {
-    return new ConfiguredPlace(config.weight(), config.zone(), config.dataCenter(), config.cluster().replicas());
+  static ConfiguredTopology of(NodeConfig config) {
+    return new ConfiguredTopology(config.weight(), config.zone(), config.dataCenter(), config.cluster().replicas());
   }
 
   /** The settings at the last start; empty if an earlier release has not kept them. */
-  static Optional<ConfiguredPlace> kept(RocksEngine engine) {
-    return engine.load(FILE).flatMap(ConfiguredPlace::parse);
+  static Optional<ConfiguredTopology> kept(RocksEngine engine) {
+    return engine.load(FILE).flatMap(ConfiguredTopology::parse);
   }
 
   /** Empty if an earlier release has written the file. */
-  static Optional<ConfiguredPlace> parse(byte[] file) {
+  static Optional<ConfiguredTopology> parse(byte[] file) {
     var words = new String(file, StandardCharsets.UTF_8).split(" ");
     return words.length == WORDS
         ? Optional.of(
-            new ConfiguredPlace(Integer.parseInt(words[0]), words[1], words[2], Integer.parseInt(words[3])))
+            new ConfiguredTopology(Integer.parseInt(words[0]), words[1], words[2], Integer.parseInt(words[3])))
         : Optional.empty();
   }
 
@@ -40,15 +40,15 @@ record ConfiguredPlace(int weight, String zone, String dataCenter, int replicas)
   }
 
   /** These settings, but those of the last start where a change is left. */
-  ConfiguredPlace without(List<OperatorChange> left, ConfiguredPlace last) {
+  ConfiguredTopology without(List<OperatorChange> left, ConfiguredTopology last) {
     var weighed = left.stream().anyMatch(OperatorChange.Weigh.class::isInstance) ? last : this;
     var located = left.stream().anyMatch(OperatorChange.Relocate.class::isInstance) ? last : this;
     var replicated = left.stream().anyMatch(OperatorChange.Replicate.class::isInstance) ? last : this;
-    return new ConfiguredPlace(weighed.weight, located.zone, located.dataCenter, replicated.replicas);
+    return new ConfiguredTopology(weighed.weight, located.zone, located.dataCenter, replicated.replicas);
   }
 
   /** The changes that the operator has made in the configuration of this node. */
-  List<OperatorChange> since(ConfiguredPlace last, NodeId self) {
+  List<OperatorChange> since(ConfiguredTopology last, NodeId self) {
     var changes = new ArrayList<OperatorChange>();
     if (weight != last.weight) {
       changes.add(new OperatorChange.Weigh(self, weight));

@@ -12,11 +12,11 @@ import dev.torc.protocol.binary.MalformedException;
  *
  * @param cluster the cluster's name
  * @param founders the cluster's id
- * @param sinceMillis the wall time at which the claimant's data directory entered the cluster; 0 if that was before
+ * @param sinceMillis the wall time at which the sender's data directory entered the cluster; 0 if that was before
  *   format 5. The cluster is at least so old
  */
-public record MemberClaim(String cluster, long founders, long sinceMillis, Named claimed, Named claimant,
-    NodeId claimantId) {
+public record MembershipNotice(String cluster, long founders, long sinceMillis, Named receiver, Named sender,
+    NodeId senderId) {
   private static final int MAGIC = 0x544f524d;
 
   /** The name of a node, and its address for peers. */
@@ -28,7 +28,7 @@ public record MemberClaim(String cluster, long founders, long sinceMillis, Named
     private static Named read(ByteReader in) {
       var named = new Named(in.text(), in.text(), in.u16());
       if (named.peerPort == 0) {
-        throw new MalformedException("a claim with the port 0");
+        throw new MalformedException("a membership notice with the port 0");
       }
       return named;
     }
@@ -44,24 +44,24 @@ public record MemberClaim(String cluster, long founders, long sinceMillis, Named
   }
 
   public byte[] encode() {
-    return claimant.write(claimed.write(new ByteWriter(128).i32(MAGIC).text(cluster).i64(founders).i64(sinceMillis)))
-        .i64(claimantId.value()).toArray();
+    return sender.write(receiver.write(new ByteWriter(128).i32(MAGIC).text(cluster).i64(founders).i64(sinceMillis)))
+        .i64(senderId.value()).toArray();
   }
 
-  /** Whether the bytes begin like a claim. The rest may be malformed. */
+  /** Whether the bytes begin like a notice. The rest may be malformed. */
   public static boolean begins(byte[] bytes) {
     return bytes.length >= Integer.BYTES && new ByteReader(bytes).i32() == MAGIC;
   }
 
-  /** @throws MalformedException if the bytes are no claim */
-  public static MemberClaim decode(byte[] bytes) {
+  /** @throws MalformedException if the bytes are no notice */
+  public static MembershipNotice decode(byte[] bytes) {
     var in = new ByteReader(bytes);
     if (in.i32() != MAGIC) {
-      throw new MalformedException("not a claim");
+      throw new MalformedException("not a membership notice");
     }
-    var claim = new MemberClaim(in.text(), in.i64(), in.i64(), Named.read(in), Named.read(in),
+    var notice = new MembershipNotice(in.text(), in.i64(), in.i64(), Named.read(in), Named.read(in),
         new NodeId(in.i64()));
     in.end();
-    return claim;
+    return notice;
   }
 }

@@ -3,11 +3,11 @@ package dev.torc.cluster.data.storage.element;
 import dev.torc.cluster.data.key.Key;
 
 /** Consecutive places of elements ({@link Key#place}), both ends included. */
-public record PlaceRange(int first, int last) {
+public record CursorRange(int first, int last) {
 
-  public static final PlaceRange ALL = new PlaceRange(0, Key.LAST_PLACE);
+  public static final CursorRange ALL = new CursorRange(0, Key.LAST_PLACE);
 
-  public PlaceRange {
+  public CursorRange {
     if (first < 0 || last < first || last > Key.LAST_PLACE) {
       throw new IllegalArgumentException("the places " + first + " to " + last);
     }
@@ -18,8 +18,8 @@ public record PlaceRange(int first, int last) {
   }
 
   /** One of so many even parts. There must be no more parts than places. */
-  public PlaceRange part(int index, int parts) {
-    return new PlaceRange(start(index, parts), start(index + 1, parts) - 1);
+  public CursorRange part(int index, int parts) {
+    return new CursorRange(start(index, parts), start(index + 1, parts) - 1);
   }
 
   /** The part that has this place. */

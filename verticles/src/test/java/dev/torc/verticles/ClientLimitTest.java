@@ -8,7 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ClientPlacesTest {
+class ClientLimitTest {
   @TempDir
   Path directory;
 
@@ -18,7 +18,7 @@ class ClientPlacesTest {
     for (long limit : new long[] {1_024, 4_096, 65_536, 1 << 20}) {
       for (int members : new int[] {1, 3, 30}) {
         var files = new OpenFiles(limit);
-        int most = ClientPlaces.most(config, members, files);
+        int most = ClientLimit.most(config, members, files);
         assertThat(most + files.tables() + 2L * 4 * members + 100).isLessThanOrEqualTo(limit);
         assertThat(most).as(limit + " files, " + members + " members").isGreaterThanOrEqualTo((int) limit / 4);
       }
@@ -26,7 +26,7 @@ class ClientPlacesTest {
   }
 
   @Test
-  void aTinyLimitLeavesPlacesForAnOperator() {
-    assertThat(ClientPlaces.most(OneNode.config(directory, Map.of()), 3, new OpenFiles(64))).isPositive();
+  void aTinyLimitLeavesRoomForAnOperator() {
+    assertThat(ClientLimit.most(OneNode.config(directory, Map.of()), 3, new OpenFiles(64))).isPositive();
   }
 }

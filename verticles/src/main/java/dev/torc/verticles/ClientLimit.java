@@ -11,15 +11,15 @@ import org.slf4j.LoggerFactory;
  * The number of clients that the process may have, beside the files of the database, the connections of peers and the
  * node's own files.
  */
-final class ClientPlaces {
-  private static final Logger LOG = LoggerFactory.getLogger(ClientPlaces.class);
+final class ClientLimit {
+  private static final Logger LOG = LoggerFactory.getLogger(ClientLimit.class);
   /** Libraries, logs, listening sockets, connections that are refused, and those of HTTP. */
   private static final int OWN_FILES = 112 + ClientRegistry.REFUSED + HttpVerticle.MOST_CONNECTIONS;
   private static final int MOST = 1_000_000;
   private static final int FEWEST_PEERS = 4;
   private static final int FEWEST = 16;
 
-  private ClientPlaces() {}
+  private ClientLimit() {}
 
   /** @param members of the cluster, as far as the node knows them */
   static int most(NodeConfig config, int members, OpenFiles files) {
