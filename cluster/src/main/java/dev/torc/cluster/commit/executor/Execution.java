@@ -464,6 +464,15 @@ final class Execution extends CompositeCoordination {
     if (isAside() || stage == Stage.ANSWERED) {
       return;
     }
+    if (stage != Stage.IN_BATCH && !isApplied() && !hasMetLongWork() && hasWaitedForSickNode(context)) {
+      // A round, a fetch or a repair may wait for the sick disk.
+      giveBack(context);
+    } else if (ageMillis(context) > ExecutorWatch.SILENT_MILLIS) {
+      endIfLate(context);
+    }
+  }
+
+  private void endIfLate(EventContext context) {
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
     if (request.mayBeGivenBack()
         && ((isOverdue(context) && !Slowness.delaysEachExecutor(keys, context))
@@ -482,7 +491,11 @@ final class Execution extends CompositeCoordination {
 
   /** Whether this node has become sick while the request waited. Its batch would hold up the next executor. */
   boolean hasWaitedForSickNode(EventContext context) {
-    return ageMillis(context) > ExecutorWatch.SILENT_MILLIS / 2 && Routes.givesBack(request, context);
+    return hasWaited(context) && Routes.givesBack(request, context);
+  }
+
+  boolean hasWaited(EventContext context) {
+    return ageMillis(context) > ExecutorWatch.SILENT_MILLIS / 2;
   }
 
   void giveBack(EventContext context) {

@@ -8,7 +8,6 @@ import dev.torc.cluster.commit.execution.ValueBlocks;
 import dev.torc.cluster.commit.level.KeyLevels;
 import dev.torc.cluster.commit.level.LevelCheck;
 import dev.torc.cluster.commit.route.DetourCoordination;
-import dev.torc.cluster.commit.route.ExecutorWatch;
 import dev.torc.cluster.commit.route.RelayCoordination;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.data.batch.BatchHeader;
@@ -298,9 +297,8 @@ public final class Executor {
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
     }
-    if (!byId.isEmpty() && byId.values().iterator().next().ageMillis(context) > ExecutorWatch.SILENT_MILLIS) {
-      byId.values().stream().takeWhile(it -> it.ageMillis(context) > ExecutorWatch.SILENT_MILLIS).toList()
-          .forEach(it -> it.endIfStuck(context));
+    if (!byId.isEmpty() && byId.values().iterator().next().hasWaited(context)) {
+      byId.values().stream().takeWhile(it -> it.hasWaited(context)).toList().forEach(it -> it.endIfStuck(context));
     }
   }
 

@@ -97,14 +97,12 @@ final class Retries {
 
   /** Nothing of the draft was applied by this attempt. */
   void onFailed(Draft draft, Votes votes, EventContext context) {
-    repair(votes, place -> participants(place, draft, votes, context), context);
+    if (!votes.areMajoritiesLocked()) {
+      repairAndDistrust(draft, votes, context);
+    }
     if (!votes.conflicts.isEmpty()) {
       // A vote names only some of the keys.
       draft.keys.stream().filter(KeyResult::isRemote).forEach(key -> cache.drop(key.key()));
-    }
-    var differing = votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).toList();
-    if (!differing.isEmpty()) {
-      behind = behind.afterDifference(votes.differing.contains(context.self()) ? List.of() : differing);
     }
     if (!votes.conflicts.isEmpty() && draft.needsBatch()
         && draft.jobs.stream().anyMatch(job -> leavesNearby(job.id(), votes.conflicts))) {
@@ -123,6 +121,15 @@ final class Retries {
       }
     }
     executor.repeat(atOnce);
+  }
+
+  /** If other replicas differ, the own store may be the stale one. Its keys are fetched until their repair ends. */
+  private void repairAndDistrust(Draft draft, Votes votes, EventContext context) {
+    repair(votes, place -> participants(place, draft, votes, context), context);
+    var differing = votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).toList();
+    if (!differing.isEmpty()) {
+      behind = behind.afterDifference(votes.differing.contains(context.self()) ? List.of() : differing);
+    }
   }
 
   private boolean answers(Execution execution, Draft draft, Votes votes, EventContext context) {

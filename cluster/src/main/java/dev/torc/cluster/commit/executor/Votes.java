@@ -30,6 +30,8 @@ final class Votes {
 
   /** The replicas that hold another state than the executor has read. */
   final List<NodeId> differing = new ArrayList<>(0);
+  /** The replicas that have refused only for locks, claims and leases. */
+  private final List<NodeId> locked = new ArrayList<>(0);
   /** The replicas that have named each holder. */
   private final Map<NodeId, List<NodeId>> witnesses = new TreeMap<>();
   long fenceMillis;
@@ -66,7 +68,7 @@ final class Votes {
         conflicts.addAll(it.conflicts());
         it.conflicts().stream().flatMap(conflict -> conflict.holder().stream()).distinct()
             .forEach(holder -> witnesses.computeIfAbsent(holder, first -> new ArrayList<>()).add(node));
-        differing.addAll(it.conflicts().stream().anyMatch(Conflict::differs) ? List.of(node) : List.of());
+        (it.conflicts().stream().anyMatch(Conflict::differs) ? differing : locked).add(node);
       }
       case BatchAnswer.Done it -> done.put(node, it);
       case BatchAnswer.Fenced it -> fenceMillis = Math.max(fenceMillis, it.stampMillis());
@@ -149,6 +151,11 @@ final class Votes {
   /** Whether an undecided batch is in the way, at a key or with a request. */
   boolean metUndecided() {
     return !conflicts.stream().allMatch(Conflict::differs) || failure.filter(BatchAnswer.DECIDING::equals).isPresent();
+  }
+
+  /** Whether the batch would have failed even if all replicas were equal. */
+  boolean areMajoritiesLocked() {
+    return hasMajorities(locked::contains);
   }
 
   /** Whether replicas have refused, and an outcome or a repair ends the reasons. */

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.commit.route.ExecutorWatch;
 import dev.torc.cluster.commit.route.Routes;
 import dev.torc.cluster.data.key.Key;
 import dev.torc.cluster.data.storage.BatchStep;
@@ -208,6 +209,40 @@ class StuckRequestTest {
     assertThat(sent.reply()).isEqualTo(":6");
     assertThat(schedule.count(Effect.Event.BATCH_ABORTED_DIFFERING)).isPositive();
     assertThat(looks).isEmpty();
+  }
+
+  @Test
+  void aThirdReplicaThatDiffersStartsNoRepairWhileAMajorityIsLocked() {
+    var missed = schedule.hold(StoreStep.class, Schedule.ANY, nodes[2]);
+    assertThat(schedule.send(nodes[0], "INCR a").reply()).isEqualTo(":1");
+    schedule.pass(20);
+    missed.drop();
+    schedule.hold(BatchStep.End.class, Schedule.ANY, nodes[2]);
+    schedule.hold(StoreStep.Merge.class, Schedule.ANY, nodes[2]);
+    claimAt(List.of(Schedule.key("a")), nodes[0], nodes[1]);
+    var looks = looksAt(nodes[2]);
+
+    var sent = schedule.send(nodes[0], "INCR a");
+    schedule.passUntil(() -> schedule.count(Effect.Event.BATCH_ABORTED_LOCKED) == 3);
+    assertThat(looks).isEmpty();
+    claimAt(List.of(), nodes[0], nodes[1]);
+    assertThat(sent.reply()).isEqualTo(":2");
+  }
+
+  @Test
+  void anExecutorThatBecomesUnfitGivesBackTheRequestsOfARoundThatHangs() {
+    var round = schedule.hold((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Execute);
+    var running = schedule.send(nodes[1], "INCR a");
+    round.awaitOne();
+    var waiting = schedule.send(nodes[2], "INCR a");
+    publish(nodes[0], Fitness.of(Fitness.Trouble.DISK_SLOW));
+
+    schedule.pass(ExecutorWatch.SILENT_MILLIS);
+    assertThat(List.of(running, waiting)).allMatch(Schedule.Sent::isAnswered).map(Schedule.Sent::reply)
+        .containsExactlyInAnyOrder(":1", ":2");
+    round.release();
+    schedule.pass(100);
+    assertThat(schedule.send(nodes[1], "INCR a").reply()).isEqualTo(":3");
   }
 
   @Test
