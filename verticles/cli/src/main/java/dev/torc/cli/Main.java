@@ -21,7 +21,7 @@ import dev.torc.cli.remote.WeightCommand;
 import dev.torc.cli.transfer.ImportCommand;
 import dev.torc.cli.transfer.export.ExportCommand;
 import dev.torc.verticles.NodeLife;
-import dev.torc.verticles.backup.BackupException;
+import dev.torc.verticles.backup.archive.BackupException;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.transfer.TransferException;

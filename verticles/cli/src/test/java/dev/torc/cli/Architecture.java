@@ -84,7 +84,7 @@ record Architecture(String root) {
               List.of("security"), List.of("config"),
               List.of("admission"), List.of("gossip"),
               List.of("loop"),
-              List.of("peer", "backup"),
+              List.of("backup.archive"), List.of("backup.changes"), List.of("peer", "backup"),
               List.of("client.reply"), List.of("client.memory"),
               List.of("client.socket", "client.meter"), List.of("client.connection"),
               List.of("client.command"), List.of("client.server"), List.of("client.script"), List.of("client"),

@@ -7,6 +7,7 @@ import dev.torc.cluster.network.wire.gossip.PolicyCodec;
 import dev.torc.engine.BackupSteps;
 import dev.torc.engine.ChangeLog;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.backup.changes.ChangeHost;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.List;
@@ -31,7 +32,11 @@ public record BackupHost(BackupSettings settings, long skewMillis, Supplier<Clus
   }
 
   String cluster() {
-    return Long.toHexString(view.get().ring().cluster());
+    return forChanges().cluster();
+  }
+
+  ChangeHost forChanges() {
+    return new ChangeHost(settings, skewMillis, view, changes, time);
   }
 
   /** The policies as a copy stores them. */

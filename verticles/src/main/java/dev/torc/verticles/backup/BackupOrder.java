@@ -4,6 +4,7 @@ import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.cluster.restore.BackupRound;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.backup.archive.BackupManifest;
 import io.vertx.core.json.JsonObject;
 import java.util.BitSet;
 import java.util.Optional;

@@ -10,6 +10,10 @@ import dev.torc.cluster.restore.BackupRound;
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.cluster.restore.FormerCluster;
 import dev.torc.verticles.backup.BackupOrder.Progress;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.archive.TargetLease;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,7 +63,7 @@ final class BackupRun {
       throw new BackupException("the name " + name + " is taken at " + archive + "; choose another one");
     }
     long completeMillis = 0;
-    try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
+    try (var lease = new TargetLease(archive.target(), TargetLease.Use.UPLOAD)) {
       while (lease.admission().isEmpty()) {
         Thread.sleep(1_000);
         lease.renew();

@@ -10,6 +10,7 @@ import dev.torc.engine.BackupSteps;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.backup.archive.BackupException;
 import dev.torc.verticles.time.SystemClock;
 import dev.torc.verticles.transfer.KeyPages;
 import java.io.IOException;

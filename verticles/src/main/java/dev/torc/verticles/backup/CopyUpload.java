@@ -5,6 +5,10 @@ import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.engine.BackupSteps;
 import dev.torc.verticles.backup.BackupOrder.Progress;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.archive.PieceUpload;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
@@ -111,7 +115,7 @@ final class CopyUpload implements Runnable {
 
   private Progress upload() throws IOException {
     try (var archive = new BackupArchive(BackupSettings.checkedTarget("the target", first.target()), host.settings())) {
-      if (archive.target.read(first.lease()).isEmpty()) {
+      if (archive.target().read(first.lease()).isEmpty()) {
         throw new BackupException(archive + " is not the same place on all nodes; check its mount");
       }
       return complete(Optional.of(pieces.upload(copy(), self.id().toString(), self.name(), archive, this::rest)));

@@ -6,6 +6,13 @@ import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.backup.BackupOrder.Progress;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.archive.PieceUpload;
+import dev.torc.verticles.backup.changes.ChangeArchive;
+import dev.torc.verticles.backup.changes.ChangeUpload;
+import dev.torc.verticles.backup.changes.GapWatch;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.transfer.KeyPages;
 import java.nio.file.Path;
@@ -65,8 +72,8 @@ public final class NodeBackups implements AutoCloseable {
 
   public NodeBackups(BackupHost host) {
     this.host = host;
-    this.changes = new ChangeUpload(host);
-    this.gaps = new GapWatch(host, changes);
+    this.changes = new ChangeUpload(host.forChanges());
+    this.gaps = new GapWatch(host.forChanges(), changes);
     this.startedMillis = host.time().get().steadyMillis();
   }
 
@@ -323,10 +330,11 @@ public final class NodeBackups implements AutoCloseable {
         var view = host.view().get();
         if (host.changes().isOn() && view.isFormed() && host.time().get().isConfirmed()) {
           try (var archive = new BackupArchive(host.settings().target(), host.settings())) {
+            var uploaded = new ChangeArchive(archive, host.cluster());
             if (view.serving().indexOf(view.self().id()) == 0) {
-              archive.retainChanges(host.cluster(), host.wallMillis());
+              uploaded.retain(host.wallMillis());
             }
-            new ChangeArchive(archive, host.cluster()).trim(view.self().id());
+            uploaded.trim(view.self().id());
           }
         }
       } catch (InterruptedException stopped) {

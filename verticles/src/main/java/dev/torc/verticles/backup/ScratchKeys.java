@@ -16,6 +16,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.backup.archive.BackupException;
 import dev.torc.verticles.transfer.FileSpool;
 import dev.torc.verticles.transfer.KeyPages;
 import dev.torc.verticles.transfer.KeyServer;

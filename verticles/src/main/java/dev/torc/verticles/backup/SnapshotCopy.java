@@ -7,6 +7,7 @@ import dev.torc.engine.Backup;
 import dev.torc.engine.BackupReader;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.backup.archive.BackupException;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedOutputStream;

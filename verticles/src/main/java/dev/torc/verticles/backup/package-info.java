@@ -1,7 +1,6 @@
 /**
- * Backups in a bucket or a mounted directory. {@link dev.torc.verticles.backup.BackupArchive} has the layout there,
- * {@link dev.torc.verticles.backup.BackupRun} makes one backup, and {@link dev.torc.verticles.backup.CopyUpload} is the
- * part of one node. {@link dev.torc.verticles.backup.ClusterSnapshot} reads such copies for an export. All of it
- * blocks, on threads of its own.
+ * How the nodes of a cluster make a backup, or a snapshot for an export. {@link dev.torc.verticles.backup.BackupRun}
+ * leads one backup, {@link dev.torc.verticles.backup.CopyUpload} is the part of one node, and
+ * {@link dev.torc.verticles.backup.ClusterSnapshot} reads such copies. All of it blocks, on threads of its own.
  */
 package dev.torc.verticles.backup;

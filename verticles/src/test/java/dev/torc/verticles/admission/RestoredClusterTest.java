@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
-import dev.torc.verticles.backup.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupArchive;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.ClusterKey.Stage;
 import io.vertx.core.json.JsonObject;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.data.key.Key;
 import dev.torc.verticles.admission.Nodes;
+import dev.torc.verticles.backup.archive.BackupException;
 import dev.torc.verticles.transfer.Answers;
 import java.nio.file.Path;
 import java.util.List;

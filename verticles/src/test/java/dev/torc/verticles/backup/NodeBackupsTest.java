@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.data.time.Moment;
 import dev.torc.verticles.OneNode;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupManifest;
 import dev.torc.verticles.config.NodeConfig;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,10 +1,11 @@
 package dev.torc.cli.remote;
 
 import dev.torc.cli.local.Subcommand;
-import dev.torc.verticles.backup.BackupArchive;
-import dev.torc.verticles.backup.BackupException;
-import dev.torc.verticles.backup.BackupManifest;
-import dev.torc.verticles.backup.ChangeHistory;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.changes.ChangeArchive;
+import dev.torc.verticles.backup.changes.ChangeHistory;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.config.file.ConfigException;
 import java.time.Instant;
@@ -47,7 +48,7 @@ public final class BackupsCommand extends Subcommand {
       if (verified != null) {
         verify(archive, archive.named(verified));
       } else if (deleted != null) {
-        archive.delete(deleted);
+        ChangeArchive.deleteBackup(archive, deleted);
         out().println(
             "Deleted " + deleted + (archive.sweep(0) ? "." : ". A backup is running, and frees the space at its end."));
       } else {

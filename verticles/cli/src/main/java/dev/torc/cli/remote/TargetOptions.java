@@ -1,6 +1,6 @@
 package dev.torc.cli.remote;
 
-import dev.torc.verticles.backup.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupArchive;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;

@@ -2,10 +2,10 @@ package dev.torc.cli.transfer.export;
 
 import dev.torc.cli.remote.TargetOptions;
 import dev.torc.engine.Backup;
-import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.backup.BackupDownload;
-import dev.torc.verticles.backup.ChangeDownload;
-import dev.torc.verticles.backup.RestorePoint;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.changes.ChangeDownload;
+import dev.torc.verticles.backup.changes.RestorePoint;
 import dev.torc.verticles.time.SystemClock;
 import java.io.File;
 import java.io.IOException;

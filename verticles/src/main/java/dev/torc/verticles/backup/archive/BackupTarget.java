@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -9,7 +9,7 @@ import java.util.function.Consumer;
  * Named objects of some megabytes. An object appears whole, and each later call sees it. Each method may throw a
  * {@link BackupException}.
  */
-interface BackupTarget extends AutoCloseable {
+public interface BackupTarget extends AutoCloseable {
   /**
    * @param modifiedMillis by the clock of the target
    * @param archivedMillis from this time on, the object may be in an archive class, which refuses reads

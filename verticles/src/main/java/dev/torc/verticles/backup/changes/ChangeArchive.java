@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.data.ring.NodeId;
@@ -9,7 +9,12 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
-import dev.torc.verticles.backup.StreamHead.SegmentId;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.archive.BackupTarget;
+import dev.torc.verticles.backup.archive.TargetLease;
+import dev.torc.verticles.backup.changes.StreamHead.SegmentId;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -85,6 +90,8 @@ public final class ChangeArchive {
     }
   }
 
+  private final BackupArchive backups;
+  private final String cluster;
   private final BackupTarget target;
   private final String address;
   private final String root;
@@ -99,7 +106,9 @@ public final class ChangeArchive {
     if (!cluster.matches("\\w+")) {
       throw new BackupException("a manifest at " + archive + " names no valid cluster");
     }
-    this.target = archive.target;
+    this.backups = archive;
+    this.cluster = cluster;
+    this.target = archive.target();
     this.address = archive.toString();
     this.root = "changes/" + cluster + "/";
     this.heads = root + "heads/";
@@ -323,6 +332,35 @@ public final class ChangeArchive {
 
   // ---- retention
 
+  /** Deletes a backup. With the last backup of a cluster, its changes go too. */
+  public static void deleteBackup(BackupArchive archive, String name) {
+    archive.delete(name).ifPresent(it -> new ChangeArchive(archive, it.cluster()).deleteIfUseless());
+  }
+
+  /** A backup that is running needs the changes, and a manifest that cannot be read may. */
+  private void deleteIfUseless() {
+    try (var lease = new TargetLease(target, TargetLease.Use.DELETE)) {
+      var unreadable = new ArrayList<BackupException>();
+      if (lease.admission().isPresent()
+          && backups.list(unreadable::add).stream().noneMatch(it -> it.cluster().equals(cluster))
+          && unreadable.isEmpty()) {
+        deleteAll(lease::renew);
+      }
+    }
+  }
+
+  /**
+   * Gives up the changes before the oldest backup that the retention counts. Without such a backup, the newest one that
+   * an operator has named counts.
+   */
+  public void retain(long nowMillis) {
+    var own = backups.list().stream().filter(it -> it.cluster().equals(cluster)).toList();
+    var misdated = backups.misdated(own, nowMillis);
+    var dated = own.stream().filter(it -> !misdated.contains(it)).toList();
+    dated.reversed().stream().filter(it -> !it.isNamed()).findFirst().or(() -> dated.stream().findFirst())
+        .ifPresent(it -> keepFrom(it.takenMillis() - 3 * it.skewMillis() - 1));
+  }
+
   private long keptMillis() {
     return target.read(root + KEPT).map(bytes -> unpack(root + KEPT, bytes, ByteReader::i64)).orElse(0L);
   }
@@ -331,7 +369,7 @@ public final class ChangeArchive {
    * Gives up the times before this one, and deletes the streams and versions that only they need. Each node deletes the
    * old segments of its own streams by {@link #trim}.
    */
-  void keepFrom(long millis) {
+  private void keepFrom(long millis) {
     if (millis <= keptMillis()) {
       return;
     }
@@ -350,7 +388,7 @@ public final class ChangeArchive {
   }
 
   /** Deletes the segments of a node that no kept time needs. */
-  void trim(NodeId node) {
+  public void trim(NodeId node) {
     long keptMillis = keptMillis();
     if (keptMillis > 0) {
       target.folders(segments).stream().filter(HEAD.asMatchPredicate()).filter(it -> it.startsWith(node + "-"))
@@ -370,7 +408,7 @@ public final class ChangeArchive {
   }
 
   /** For a cluster without backups. If it still runs, its nodes begin new streams. */
-  void deleteAll(Runnable onDeleted) {
+  private void deleteAll(Runnable onDeleted) {
     var own = Pattern.compile(root + "(" + KEPT + "|heads/" + HEAD + "|segments/" + HEAD + "/\\d+/" + SEGMENT
         + "|(topologies|policies)/" + VERSION + ")").asMatchPredicate();
     target.list(root, object -> {

@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import dev.torc.engine.files.SyncedFile;
 import java.io.IOException;

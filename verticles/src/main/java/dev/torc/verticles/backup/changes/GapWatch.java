@@ -1,8 +1,10 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.data.time.Backoff;
 import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.network.message.Member;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Asks for a backup when none reaches the present: in a new cluster, and after a gap in the changes. One node watches.
  * A gap ends with a new stream or with other members, so it reads the whole history only then, and seldom otherwise.
  */
-final class GapWatch {
+public final class GapWatch {
   private static final Logger LOG = LoggerFactory.getLogger(GapWatch.class);
   private static final long LIST_MILLIS = 10_000;
   private static final long READ_MILLIS = 900_000;
@@ -28,7 +30,7 @@ final class GapWatch {
     UNKNOWN
   }
 
-  private final BackupHost host;
+  private final ChangeHost host;
   private final ChangeUpload changes;
   /** The streams, the backups and the number of members when the present was last reached. */
   private List<Object> reachedWith = List.of();
@@ -45,14 +47,14 @@ final class GapWatch {
   /** The members that upload nothing, if that leaves no recent time to restore. */
   private volatile String silent = "";
 
-  GapWatch(BackupHost host, ChangeUpload changes) {
+  public GapWatch(ChangeHost host, ChangeUpload changes) {
     this.host = host;
     this.changes = changes;
     this.nextBackupMillis = host.time().get().steadyMillis();
   }
 
   /** Only the node that watches has one. */
-  Optional<String> warning() {
+  public Optional<String> warning() {
     if (!silent.isEmpty()) {
       return Optional.of("changes are missing at the target, so no recent time can be restored; see " + silent);
     }
@@ -61,12 +63,12 @@ final class GapWatch {
   }
 
   /** A backup is complete. */
-  void onBackup() {
+  public void onBackup() {
     hasGap = false;
   }
 
   /** Whether this node should begin a backup now. It may read the target. */
-  boolean isDue(Moment now) {
+  public boolean isDue(Moment now) {
     var view = host.view().get();
     if (!host.changes().isOn() || view.serving().indexOf(view.self().id()) != 0) {
       hasGap = false;

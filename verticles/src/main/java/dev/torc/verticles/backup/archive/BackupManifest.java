@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import dev.torc.cluster.restore.Coverage;
 import io.vertx.core.buffer.Buffer;
@@ -22,7 +22,7 @@ import java.util.Optional;
 public record BackupManifest(String name, String id, String cluster, long takenMillis, long copiedMillis,
     long skewMillis, boolean isNamed, List<Copy> copies) {
   /** Ends the name of a backup that the cluster has made because none reached the present. */
-  static final String EXTRA = "-extra";
+  public static final String EXTRA = "-extra";
 
   private static final String FORMAT = "torc-manifest-1";
   private static final long CLOCK_TOLERANCE_MILLIS = 60_000;
@@ -34,7 +34,7 @@ public record BackupManifest(String name, String id, String cluster, long takenM
    * @param newBytes that the target lacked
    */
   public record Copy(String node, String name, String index, long bytes, long newBytes) {
-    static Copy of(JsonObject json) {
+    public static Copy of(JsonObject json) {
       if (!json.getString("node").matches("\\p{XDigit}{16}")) {
         throw new IllegalArgumentException("a node has no valid id");
       }
@@ -42,7 +42,7 @@ public record BackupManifest(String name, String id, String cluster, long takenM
           json.getLong("new_bytes"));
     }
 
-    JsonObject json() {
+    public JsonObject json() {
       return JsonObject.of("node", node, "name", name, "index", index, "bytes", bytes, "new_bytes", newBytes);
     }
   }
@@ -62,7 +62,7 @@ public record BackupManifest(String name, String id, String cluster, long takenM
     }
   }
 
-  byte[] encoded() {
+  public byte[] encoded() {
     return JsonObject
         .of("format", FORMAT, "id", id, "cluster", cluster, "taken", Instant.ofEpochMilli(takenMillis).toString(),
             "copied", Instant.ofEpochMilli(copiedMillis).toString(), "max_skew_millis", skewMillis, "named", isNamed,
@@ -71,23 +71,23 @@ public record BackupManifest(String name, String id, String cluster, long takenM
   }
 
   /** Whether only a wrong clock can have shown this time. It then says nothing about the age of a backup. */
-  static boolean isAhead(long takenMillis, long nowMillis) {
+  public static boolean isAhead(long takenMillis, long nowMillis) {
     return takenMillis > nowMillis + CLOCK_TOLERANCE_MILLIS;
   }
 
   /** For the operator, if it is among {@link BackupArchive#misdated}. */
-  String misdating(long nowMillis) {
+  public String misdating(long nowMillis) {
     return "the backup " + name + " is dated "
         + (isAhead(takenMillis, nowMillis) ? "in the future" : "after its upload")
         + ", at " + time() + ", so a clock is or was wrong";
   }
 
   /** Empty if no replay can begin from this backup. */
-  Optional<Coverage.Base> base() {
+  public Optional<Coverage.Base> base() {
     return copiedMillis == 0 ? Optional.empty() : Optional.of(new Coverage.Base(name, takenMillis, copiedMillis));
   }
 
-  Instant time() {
+  public Instant time() {
     return Instant.ofEpochSecond(takenMillis / 1_000);
   }
 

@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,7 +8,9 @@ import dev.torc.cluster.data.ring.Ring;
 import dev.torc.cluster.data.ring.RingMember;
 import dev.torc.cluster.data.ring.Topology;
 import dev.torc.protocol.Bytes;
-import dev.torc.verticles.backup.StreamHead.SegmentId;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.changes.StreamHead.SegmentId;
 import dev.torc.verticles.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +99,7 @@ class ChangeArchiveTest {
   }
 
   private void backUp(String name, String cluster, long takenMillis, boolean isNamed) {
-    backups.target.write("manifests/" + name + ".json",
+    backups.target().write("manifests/" + name + ".json",
         new BackupManifest(name, name, cluster, takenMillis, takenMillis, 1_000, isNamed, List.of()).encoded());
   }
 
@@ -118,13 +120,13 @@ class ChangeArchiveTest {
     backUp("oldest", "c1", 3 * HOUR + 1_000, false);
     backUp("newest", "c1", 5 * HOUR, false);
 
-    backups.retainChanges("c1", 6 * HOUR);
+    archive.retain(6 * HOUR);
     archive.trim(NODE);
 
     assertThat(rows(3 * HOUR - 2_000, Long.MAX_VALUE)).containsExactly("3", "4", "5");
     assertThat(root.resolve("changes/c1/segments").toFile().list()).containsExactly(head.name());
     assertThat(root.resolve("changes/c1/segments/" + head.name()).toFile().list()).doesNotContain("1");
-    assertThat(backups.target.list("changes/c1/segments/")).hasSize(3);
+    assertThat(backups.target().list("changes/c1/segments/")).hasSize(3);
     assertThat(archive.heads(damaged -> {})).map(StreamHead::beginMillis).containsExactly(3 * HOUR - 2_001);
     assertThat(archive.topologies()).map(ChangeArchive.Version::number).containsExactly(2L, 3L, 4L);
     assertThat(archive.policies()).hasSize(3);
@@ -137,11 +139,11 @@ class ChangeArchiveTest {
     backUp("two", "c1", 2 * HOUR, true);
     backUp("foreign", "c2", HOUR, false);
 
-    backups.delete("one");
+    ChangeArchive.deleteBackup(backups, "one");
     assertThat(rows(0, Long.MAX_VALUE)).hasSize(5);
-    backups.delete("two");
+    ChangeArchive.deleteBackup(backups, "two");
 
-    assertThat(backups.target.list("changes/")).isEmpty();
+    assertThat(backups.target().list("changes/")).isEmpty();
   }
 
   @Test

@@ -1,11 +1,11 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 /** A backup cannot be made or read. The message is for the operator. */
 public final class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /** What the failure says about the target. */
-  enum Kind {
+  public enum Kind {
     /** It is unreachable or overloaded, so the same call may succeed soon. */
     OUTAGE,
     /** It answers, and a piece is missing or wrong. */
@@ -30,11 +30,11 @@ public final class BackupException extends RuntimeException {
     this.kind = kind;
   }
 
-  static BackupException damage(String message) {
+  public static BackupException damage(String message) {
     return new BackupException(message, null, Kind.DAMAGE);
   }
 
-  Kind kind() {
+  public Kind kind() {
     return kind;
   }
 }

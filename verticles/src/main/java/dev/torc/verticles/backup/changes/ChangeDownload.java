@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.data.ring.Topology;
@@ -10,6 +10,8 @@ import dev.torc.engine.files.DirectoryTree;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.MalformedException;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
 import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +51,7 @@ public final class ChangeDownload implements AutoCloseable {
    * @param directory is replaced
    * @throws BackupException if lost segments leave a gap before the moment
    */
-  static ChangeDownload of(BackupArchive archive, RestorePoint point, Path directory, Consumer<String> notes)
+  public static ChangeDownload of(BackupArchive archive, RestorePoint point, Path directory, Consumer<String> notes)
       throws IOException {
     DirectoryTree.delete(directory);
     var download = new ChangeDownload(archive, point, directory, notes);

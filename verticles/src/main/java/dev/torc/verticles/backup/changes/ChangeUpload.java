@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.data.ring.Topology;
@@ -7,7 +7,8 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
-import dev.torc.verticles.backup.StreamHead.SegmentId;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.changes.StreamHead.SegmentId;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.time.SystemClock;
 import java.time.Duration;
@@ -41,7 +42,7 @@ public final class ChangeUpload {
   /** A topology or a table of policies that waits for its upload. */
   private record Version(long seenSteadyMillis, ObjLongConsumer<ChangeArchive> write) {}
 
-  private final BackupHost host;
+  private final ChangeHost host;
   private final ChangeLog log;
   private final Thread thread = Thread.ofPlatform().daemon().name("torc-changes").unstarted(this::run);
   private final Semaphore wakes = new Semaphore(0);
@@ -60,13 +61,13 @@ public final class ChangeUpload {
   private long lastEpoch;
   private long lastTurnMillis;
 
-  ChangeUpload(BackupHost host) {
+  public ChangeUpload(ChangeHost host) {
     this.host = host;
     this.log = host.changes();
     this.coveredSteadyMillis = host.time().get().steadyMillis();
   }
 
-  void start() {
+  public void start() {
     thread.start();
   }
 
@@ -84,7 +85,7 @@ public final class ChangeUpload {
 
   private boolean isLate() { return lagSeconds().orElse(0) * 1_000 > host.skewMillis() + LATE_MILLIS; }
 
-  Optional<String> warning() {
+  public Optional<String> warning() {
     return Optional.of("changes are not uploaded, so a restore may not reach the present: "
         + (trouble.isEmpty() ? "the target is slow, or an ordered command is not decided" : trouble))
         .filter(it -> isLate());
@@ -105,7 +106,7 @@ public final class ChangeUpload {
   }
 
   /** Precedes a backup, so that also a target that was emptied has what a restore from that backup needs. */
-  synchronized void repeatView() {
+  public synchronized void repeatView() {
     var view = host.view().get();
     if (log.isOn()) {
       view.ring().topology().ifPresent(this::note);

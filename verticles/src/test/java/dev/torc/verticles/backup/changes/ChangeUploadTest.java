@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import dev.torc.engine.files.DirectoryTree;
 import dev.torc.verticles.NodeLife;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.admission.Nodes;
+import dev.torc.verticles.backup.archive.BackupArchive;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
@@ -146,8 +147,8 @@ class ChangeUploadTest {
     set("first", "v");
     long millis = awaitPresent(1);
     var state = nodes.node("a").state();
-    var host = new BackupHost(state.config().backup(), 200, state::view, state.engine().backup(),
-        state.engine().changes(), () -> new Moment(0, millis), () -> 0, (peer, order) -> null);
+    var host = new ChangeHost(state.config().backup(), 200, state::view, state.engine().changes(),
+        () -> new Moment(0, millis));
     var gaps = new GapWatch(host, new ChangeUpload(host));
 
     gaps.isDue(new Moment(0, millis + 3_600_000));
@@ -192,8 +193,8 @@ class ChangeUploadTest {
     set("first", "v");
     var state = nodes.node("a").state();
     var steadyMillis = new AtomicLong();
-    var upload = new ChangeUpload(new BackupHost(state.config().backup(), 5_000, state::view, state.engine().backup(),
-        state.engine().changes(), () -> new Moment(steadyMillis.get(), 0), () -> 0, (peer, order) -> null));
+    var upload = new ChangeUpload(new ChangeHost(state.config().backup(), 5_000, state::view, state.engine().changes(),
+        () -> new Moment(steadyMillis.get(), 0)));
 
     steadyMillis.set(35_000);
     assertThat(upload.warning()).isEmpty();

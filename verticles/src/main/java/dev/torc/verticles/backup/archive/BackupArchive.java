@@ -1,7 +1,7 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import dev.torc.protocol.command.parse.server.BackupParsing;
-import dev.torc.verticles.backup.BackupManifest.Copy;
+import dev.torc.verticles.backup.archive.BackupManifest.Copy;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.time.SystemClock;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * manifests/NAME.json   {@link BackupManifest}. It is written last, and deleted first
  * pieces/NODE/HASH      up to 4 MiB of a file, or an index with a line "PATH HASH ..." for each file of a copy
  * leases/               {@link TargetLease}
- * changes/              {@link ChangeArchive}
+ * changes/              the changes between backups, which {@code ChangeArchive} keeps
  * </pre>
  */
 public final class BackupArchive implements AutoCloseable {
@@ -52,8 +52,7 @@ public final class BackupArchive implements AutoCloseable {
   /** A backup reuses no piece that may be archived so soon. */
   private static final long READABLE_MILLIS = 30 * 86_400_000L;
 
-  final BackupTarget target;
-
+  private final BackupTarget target;
   private final String address;
 
   /** @param address as {@link BackupSettings#checkedTarget} returns it */
@@ -70,6 +69,10 @@ public final class BackupArchive implements AutoCloseable {
   /** The same archive for a restore: its reads outlast an outage of some minutes. Closing one closes both. */
   public BackupArchive retrying(Consumer<String> warnings) {
     return new BackupArchive(address, new RetryingTarget(target, RETRY_MILLIS, warnings));
+  }
+
+  public BackupTarget target() {
+    return target;
   }
 
   public static boolean isIn(Path directory) {
@@ -135,7 +138,7 @@ public final class BackupArchive implements AutoCloseable {
    *
    * @param backups of one cluster, the newest first
    */
-  List<BackupManifest> misdated(List<BackupManifest> backups, long nowMillis) {
+  public List<BackupManifest> misdated(List<BackupManifest> backups, long nowMillis) {
     var uploads = target.list(MANIFESTS).stream()
         .collect(Collectors.toMap(BackupTarget.Listed::name, BackupTarget.Listed::modifiedMillis, Math::max));
     var found = new ArrayList<BackupManifest>();
@@ -152,7 +155,7 @@ public final class BackupArchive implements AutoCloseable {
   }
 
   /** Of the manifests, without reading them. */
-  List<String> names() {
+  public List<String> names() {
     return target.list(MANIFESTS).stream().map(BackupTarget.Listed::name).sorted().toList();
   }
 
@@ -160,7 +163,7 @@ public final class BackupArchive implements AutoCloseable {
     return MANIFEST.matcher(name).matches();
   }
 
-  Optional<BackupManifest> find(String name) {
+  public Optional<BackupManifest> find(String name) {
     return target.read(manifestOf(name)).map(bytes -> BackupManifest.parse(name, bytes));
   }
 
@@ -198,7 +201,7 @@ public final class BackupArchive implements AutoCloseable {
   }
 
   /** From here on, the backup exists. */
-  void complete(BackupManifest manifest, TargetLease lease) {
+  public void complete(BackupManifest manifest, TargetLease lease) {
     for (var copy : manifest.copies()) {
       if (!pieces(copy.node(), 0).containsAll(needed(copy))) {
         throw new BackupException(address + " has lost or archived pieces of " + copy.name() + " during the backup");
@@ -326,44 +329,25 @@ public final class BackupArchive implements AutoCloseable {
 
   // ---- retention
 
-  /** Its pieces stay until {@link #sweep}. With the last backup of a cluster, its changes go too. */
-  public void delete(String name) {
+  /**
+   * Its pieces stay until {@link #sweep}, and the changes of its cluster stay too.
+   *
+   * @return its manifest, if that could be read
+   */
+  public Optional<BackupManifest> delete(String name) {
     if (target.read(manifestOf(name)).isEmpty()) {
       throw absent(name);
     }
     var deleted = list(unreadable -> {}).stream().filter(it -> it.name().equals(name)).findFirst();
     target.delete(manifestOf(name));
-    deleted.ifPresent(it -> deleteUselessChanges(it.cluster()));
-  }
-
-  /** A backup that is running needs them, and a manifest that cannot be read may. */
-  private void deleteUselessChanges(String cluster) {
-    try (var lease = new TargetLease(target, TargetLease.Use.DELETE)) {
-      var unreadable = new ArrayList<BackupException>();
-      if (lease.admission().isPresent() && list(unreadable::add).stream().noneMatch(it -> it.cluster().equals(cluster))
-          && unreadable.isEmpty()) {
-        new ChangeArchive(this, cluster).deleteAll(lease::renew);
-      }
-    }
-  }
-
-  /**
-   * Gives up the changes before the oldest backup that the retention counts. Without such a backup, the newest one that
-   * an operator has named counts.
-   */
-  void retainChanges(String cluster, long nowMillis) {
-    var own = list().stream().filter(it -> it.cluster().equals(cluster)).toList();
-    var misdated = misdated(own, nowMillis);
-    var dated = own.stream().filter(it -> !misdated.contains(it)).toList();
-    dated.reversed().stream().filter(it -> !it.isNamed()).findFirst().or(() -> dated.stream().findFirst())
-        .ifPresent(it -> new ChangeArchive(this, cluster).keepFrom(it.takenMillis() - 3 * it.skewMillis() - 1));
+    return deleted;
   }
 
   /**
    * Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. A backup that is
    * {@link #misdated} stays too, and displaces no other. Nor does an extra one, because gaps may repeat.
    */
-  void retain(String cluster, int count, long nowMillis) {
+  public void retain(String cluster, int count, long nowMillis) {
     var own = list().stream().filter(it -> it.cluster().equals(cluster)).toList();
     var misdated = misdated(own, nowMillis);
     int counted = 0;

@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.protocol.binary.ByteReader;

@@ -1,7 +1,10 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.Replay;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
 import dev.torc.verticles.config.RestoreTime;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import dev.torc.cluster.data.policy.PolicyTable;
 import dev.torc.cluster.data.policy.ReplicaCounts;
@@ -6,8 +6,11 @@ import dev.torc.cluster.data.ring.Topology;
 import dev.torc.cluster.restore.Coverage;
 import dev.torc.cluster.restore.Coverage.Dated;
 import dev.torc.cluster.restore.Coverage.Log;
-import dev.torc.verticles.backup.ChangeArchive.Loss;
-import dev.torc.verticles.backup.ChangeArchive.Version;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupException;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.changes.ChangeArchive.Loss;
+import dev.torc.verticles.backup.changes.ChangeArchive.Version;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import dev.torc.verticles.time.SystemClock;
 import java.util.OptionalLong;
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * <p>
  * A target may refuse deletions. Then a mark ends by another content.
  */
-final class TargetLease implements AutoCloseable {
+public final class TargetLease implements AutoCloseable {
   /** The mark of a process that has died counts for so long. Its holder trusts it for half of that time. */
   static final long MILLIS = 600_000;
 
@@ -28,7 +28,7 @@ final class TargetLease implements AutoCloseable {
   private static final int ENDED_BYTES = 2;
   private static final long RENEWAL_MILLIS = 30_000;
 
-  enum Use {
+  public enum Use {
     UPLOAD,
     DELETE
   }
@@ -38,19 +38,19 @@ final class TargetLease implements AutoCloseable {
   private final String name;
   private long writtenMillis = SystemClock.now().steadyMillis();
 
-  TargetLease(BackupTarget target, Use use) {
+  public TargetLease(BackupTarget target, Use use) {
     this.target = target;
     this.use = use;
     this.name = FOLDER + use + "-" + UUID.randomUUID();
     target.write(name, new byte[1]);
   }
 
-  String name() {
+  public String name() {
     return name;
   }
 
   /** The time at the target; empty while the other side works. */
-  OptionalLong admission() {
+  public OptionalLong admission() {
     var marks = target.list(FOLDER).stream().filter(it -> MARK.matcher(it.name()).matches()).toList();
     long nowMillis = marks.stream().filter(it -> it.name().equals(name)).findFirst()
         .orElseThrow(() -> new BackupException("the target does not list " + name + ", which was just written"))
@@ -68,7 +68,7 @@ final class TargetLease implements AutoCloseable {
   }
 
   /** Precedes each step that needs the lease. */
-  void renew() {
+  public void renew() {
     long nowMillis = SystemClock.now().steadyMillis();
     if (nowMillis - writtenMillis > MILLIS / 2) {
       throw new BackupException("the lease at the target has ended, because this process was paused; try again");

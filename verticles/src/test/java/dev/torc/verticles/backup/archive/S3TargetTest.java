@@ -1,9 +1,11 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.verticles.OneNode;
+import dev.torc.verticles.backup.BackupDownload;
+import dev.torc.verticles.backup.changes.RestorePoint;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.RestoreTime;
 import java.io.IOException;
@@ -60,7 +62,7 @@ class S3TargetTest {
   }
 
   private BackupManifest backUp(BackupArchive archive, String name) throws IOException {
-    try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
+    try (var lease = new TargetLease(archive.target(), TargetLease.Use.UPLOAD)) {
       assertThat(lease.admission()).isPresent();
       archive.complete(new BackupManifest(name, "id", "c", 1, 0, 0, false,
           List.of(new PieceUpload().upload(files, NODE, "n1", archive, bytes -> {}))), lease);
@@ -129,7 +131,7 @@ class S3TargetTest {
     try (var archive = archive("mock")) {
       var manifest = backUp(archive, "night");
       cloud.isUnavailable = last::equals;
-      var brief = new BackupArchive("s3://bucket", new RetryingTarget(archive.target, 0, warning -> {}));
+      var brief = new BackupArchive("s3://bucket", new RetryingTarget(archive.target(), 0, warning -> {}));
       assertThatThrownBy(() -> BackupDownload.of(brief, manifest, scratch, warning -> {}))
           .hasMessageContainingAll("503", "continues the download");
       cloud.sent.clear();
@@ -191,7 +193,7 @@ class S3TargetTest {
   void aRefusedUploadKeepsItsReason() {
     cloud.refusesUploads = true;
     try (var archive = archive("mock")) {
-      assertThatThrownBy(() -> archive.target.write("piece", new byte[PieceUpload.PIECE_BYTES]))
+      assertThatThrownBy(() -> archive.target().write("piece", new byte[PieceUpload.PIECE_BYTES]))
           .hasMessageContaining("the policy demands encryption");
     }
   }
@@ -213,7 +215,7 @@ class S3TargetTest {
     List.of("a", "b", "c", "d", "e").forEach(name -> cloud.objects.put("pieces/" + name, new byte[1]));
     var requests = new ArrayList<Integer>();
     try (var archive = archive("mock")) {
-      archive.target.list("pieces/", piece -> requests.add(cloud.authorizations.size()));
+      archive.target().list("pieces/", piece -> requests.add(cloud.authorizations.size()));
     }
     assertThat(requests).containsExactly(1, 1, 2, 2, 3);
   }

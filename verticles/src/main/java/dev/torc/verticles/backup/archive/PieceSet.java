@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import java.util.HexFormat;
 import java.util.List;

@@ -1,10 +1,11 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.backup.BackupDownload;
 import dev.torc.verticles.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -46,7 +47,7 @@ class BackupArchiveTest {
   }
 
   private BackupManifest backUp(String name, String cluster, boolean isNamed) throws IOException {
-    try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
+    try (var lease = new TargetLease(archive.target(), TargetLease.Use.UPLOAD)) {
       archive.complete(new BackupManifest(name, "id", cluster, ++millis, 0, 0, isNamed, List.of(copy(name))), lease);
     }
     return archive.named(name);
@@ -79,7 +80,7 @@ class BackupArchiveTest {
     archive.retain("c", 1, millis);
     assertThat(archive.sweep(0)).isTrue();
     assertThat(archive.list()).hasSize(3).containsAll(kept).allSatisfy(it -> archive.verify(it.copies().getFirst()));
-    assertThat(archive.target.list("pieces/" + NODE + "/")).hasSize(3 * 2 + 1);
+    assertThat(archive.target().list("pieces/" + NODE + "/")).hasSize(3 * 2 + 1);
     assertThat(note).exists();
   }
 
@@ -94,17 +95,17 @@ class BackupArchiveTest {
       Files.writeString(file, "{");
     }
     assertThat(archive.list(unreadable -> {
-      damaged.forEach(file -> archive.target.delete("manifests/" + file.getFileName()));
-      archive.target.write("manifests/later.json", later.encoded());
+      damaged.forEach(file -> archive.target().delete("manifests/" + file.getFileName()));
+      archive.target().write("manifests/later.json", later.encoded());
     })).containsExactly(later);
   }
 
   @Test
   void thePiecesOfARunningBackupStayUntilItsLeaseEnds() throws IOException {
-    var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD);
+    var lease = new TargetLease(archive.target(), TargetLease.Use.UPLOAD);
     var manifest = new BackupManifest("late", "id", "c", 1, 0, 0, false, List.of(copy("unfinished")));
     assertThat(archive.sweep(0)).isFalse();
-    assertThat(archive.target.list("pieces/" + NODE + "/")).hasSize(2);
+    assertThat(archive.target().list("pieces/" + NODE + "/")).hasSize(2);
 
     Files.setLastModifiedTime(root.resolve(lease.name()), FileTime.fromMillis(0));
     assertThat(archive.sweep(0)).isTrue();
@@ -114,8 +115,8 @@ class BackupArchiveTest {
 
   @Test
   void noUploadBeginsWhilePiecesAreDeleted() {
-    var deleting = new TargetLease(archive.target, TargetLease.Use.DELETE);
-    var uploading = new TargetLease(archive.target, TargetLease.Use.UPLOAD);
+    var deleting = new TargetLease(archive.target(), TargetLease.Use.DELETE);
+    var uploading = new TargetLease(archive.target(), TargetLease.Use.UPLOAD);
     assertThat(uploading.admission()).isEmpty();
     deleting.close();
     assertThat(uploading.admission()).isPresent();
@@ -129,7 +130,7 @@ class BackupArchiveTest {
     assertThatThrownBy(() -> archive.verify(copy)).hasMessageContaining(piece + " is damaged");
     Files.writeString(root.resolve("manifests/one.json"), "{");
     assertThatThrownBy(() -> archive.sweep(0)).hasMessageContaining("one is damaged");
-    assertThat(archive.target.list("pieces/" + NODE + "/")).hasSize(2);
+    assertThat(archive.target().list("pieces/" + NODE + "/")).hasSize(2);
   }
 
   @Test
@@ -204,7 +205,7 @@ class BackupArchiveTest {
     Files.createSymbolicLink(manifest, Files.move(manifest, root.resolve("kept.json")));
 
     assertThatThrownBy(() -> archive.sweep(0)).hasMessageContaining("kept.json is a symbolic link");
-    assertThat(archive.target.list("pieces/" + NODE + "/")).hasSize(2);
+    assertThat(archive.target().list("pieces/" + NODE + "/")).hasSize(2);
   }
 
   @Test

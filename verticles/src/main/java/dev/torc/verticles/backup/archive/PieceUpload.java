@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +14,7 @@ import java.util.function.Function;
 import java.util.function.IntConsumer;
 
 /** Uploads those pieces of a node's copies that the target lacks. One thread uses it at a time. */
-final class PieceUpload {
+public final class PieceUpload {
   static final int PIECE_BYTES = 4 << 20;
 
   /** Two files with these values are hard links of one. */
@@ -25,7 +25,7 @@ final class PieceUpload {
   private long newBytes;
 
   /** @param pace is called with the size of each piece that was read. It may wait or throw */
-  BackupManifest.Copy upload(Path directory, String node, String name, BackupArchive archive, IntConsumer pace)
+  public BackupManifest.Copy upload(Path directory, String node, String name, BackupArchive archive, IntConsumer pace)
       throws IOException {
     var present = archive.pieces(node);
     newBytes = 0;

@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.changes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +21,9 @@ import dev.torc.cluster.data.version.VersionVector;
 import dev.torc.cluster.network.wire.ChangeCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
-import dev.torc.verticles.backup.StreamHead.SegmentId;
+import dev.torc.verticles.backup.archive.BackupArchive;
+import dev.torc.verticles.backup.archive.BackupManifest;
+import dev.torc.verticles.backup.changes.StreamHead.SegmentId;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.RestoreTime;
 import java.io.IOException;
@@ -83,7 +85,7 @@ class RestorePointTest {
   }
 
   private void backUp(String name, String cluster, int minute) {
-    archive.target.write("manifests/" + name + ".json",
+    archive.target().write("manifests/" + name + ".json",
         new BackupManifest(name, name, cluster, minute * MINUTE + 10_000, minute * MINUTE + 11_000, SKEW, false,
             List.of())
             .encoded());

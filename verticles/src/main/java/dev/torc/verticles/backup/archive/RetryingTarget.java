@@ -1,4 +1,4 @@
-package dev.torc.verticles.backup;
+package dev.torc.verticles.backup.archive;
 
 import dev.torc.cluster.data.time.Backoff;
 import dev.torc.verticles.time.SystemClock;
