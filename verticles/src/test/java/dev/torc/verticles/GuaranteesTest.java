@@ -83,7 +83,7 @@ class GuaranteesTest {
 
   private static List<Path> sources(String name) throws IOException {
     var found = new ArrayList<Path>();
-    try (var modules = Files.list(HOME)) {
+    try (var modules = Files.walk(HOME, 2)) {
       for (var tests : modules.map(module -> module.resolve("src/test/java")).filter(Files::isDirectory).toList()) {
         try (var files = Files.walk(tests)) {
           files.filter(file -> file.endsWith(name + ".java")).forEach(found::add);

@@ -4,7 +4,7 @@
  * hold.
  *
  * <p>
- * Read {@link dev.torc.cluster.sim.Simulation} first, then {@link dev.torc.cluster.sim.Nemesis}, which causes the
+ * Read {@link dev.torc.cluster.sim.Simulation} first, then {@link dev.torc.cluster.sim.fault.Nemesis}, which causes the
  * faults. {@code deploy/torc sim SEED} prints the trace of one seed.
  */
 package dev.torc.cluster.sim;

@@ -3,7 +3,7 @@
  * each change.
  *
  * <p>
- * Start with {@link dev.torc.cluster.membership.topology.Topology}.
- * {@link dev.torc.cluster.membership.topology.Agreement} chooses the next one.
+ * Start with {@link dev.torc.cluster.data.ring.Topology}. {@link dev.torc.cluster.membership.topology.Agreement}
+ * chooses the next one.
  */
 package dev.torc.cluster.membership.topology;
