@@ -5,6 +5,7 @@
 # shellcheck shell=bash disable=SC2154
 
 readonly least=25
+readonly short_run=(-Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
 
 # The command as the user typed it. If the shell found it on the PATH, $0 has the whole path.
 called=$0
@@ -103,14 +104,13 @@ lacks_archive() {
 # The archive gets no machine code. Java before 25.0.5 would run that on any processor, also on one that lacks its
 # instructions (JDK-8388703).
 rehearse() {
-  local sizes new=$archive.$$ words=(rehearse)
+  local new=$archive.$$ words=(rehearse)
   local output=("-XX:ArchiveClassesAtExit=$new" -XX:TieredStopAtLevel=1)
   if [[ $archive == *.aot ]]; then
     output=("-XX:AOTCacheOutput=$new" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching)
     words+=(--profiles)
   fi
-  size_java 1024
-  "$java" "${sizes[@]}" "@$options" -Xlog:disable "${output[@]}" -jar "$jar" "${words[@]}" >/dev/null 2>&1 || : >"$new"
+  "$java" -Xmx512m "@$options" -Xlog:disable "${output[@]}" -jar "$jar" "${words[@]}" >/dev/null 2>&1 || : >"$new"
   mv -f "$new" "$archive"
 }
 
@@ -141,87 +141,13 @@ use_unicode() {
   done
 }
 
-# Sets memory to the MiB of this machine, or to the lowest limit of the control groups of this process. The argument is
-# the root of the file system. These functions start no program on Linux, because each would delay the node.
-machine_memory() {
-  local root=${1:-} name number rest controllers group file limit
-  memory=1024
-  if [[ -r $root/proc/meminfo ]]; then
-    while read -r name number rest; do
-      [[ $name != MemTotal: ]] || { memory=$((number / 1024)); break; }
-    done <"$root/proc/meminfo"
-  elif number=$(PATH=$PATH:/usr/sbin:/sbin sysctl -n hw.memsize 2>/dev/null); then
-    memory=$((number / 1048576))
-  fi
-  [[ -r $root/proc/self/cgroup ]] || return 0
-  while IFS=: read -r number controllers group; do
-    case ,$controllers, in
-      ,,) name='' file=memory.max ;;
-      *,memory,*) name=/memory file=memory.limit_in_bytes ;;
-      *) continue ;;
-    esac
-    # A container may see its own group as the root, whatever the path says.
-    group=${group%/}/
-    while [[ $group == */* ]]; do
-      group=${group%/*} rest=$root/sys/fs/cgroup$name$group/$file
-      if [[ -r $rest ]] && read -r limit <"$rest" && [[ $limit =~ ^[0-9]{1,18}$ ]] && ((limit / 1048576 < memory)); then
-        memory=$((limit / 1048576))
-      fi
-    done
-  done <"$root/proc/self/cgroup"
-}
-
-# Sets written to the value of the key memory in a file. The node refuses a form that is not found here.
-memory_in_file() {
-  local line key='(^|[{,])[[:space:]]*"?(torc\.)?memory"?[[:space:]]*[=:][[:space:]]*"?([0-9A-Za-z. ]*)'
-  [[ -f $1 && -r $1 ]] || return 0
-  while IFS= read -r line || [[ -n $line ]]; do
-    [[ $line == *memory* ]] || continue
-    line=${line#$'\xef\xbb\xbf'} line=${line%%#*} line=${line%%//*}
-    [[ ! $line =~ $key ]] || written=${BASH_REMATCH[3]}
-  done <"$1"
-}
-
-# Sets memory to the MiB of the node. As for each key, a flag wins over the environment, and that over the file.
-node_memory() {
-  local written='' flag='' argument before='' unit size='^ *([0-9]{1,15})(\.([0-9]{1,3}))? *([A-Za-z]*) *$'
-  for argument in "$@"; do
-    case $before=$argument in
-      --config=* | check-config=*) memory_in_file "$argument" ;;
-      *=--config=*) memory_in_file "${argument#*=}" ;;
-      --set=memory=* | --set=torc.memory=* | *=--set=memory=* | *=--set=torc.memory=*) flag=${argument##*=} ;;
-    esac
-    before=$argument
-  done
-  machine_memory
-  [[ ${flag:-${TORC_MEMORY:-$written}} =~ $size ]] || return 0
-  case ${BASH_REMATCH[4]} in
-    '' | [bB] | byte*) unit=1 ;;
-    kB | kilo*) unit=1000 ;;
-    MB | mega*) unit=1000000 ;;
-    GB | giga*) unit=1000000000 ;;
-    TB | tera*) unit=1000000000000 ;;
-    [kK]*) unit=$((1 << 10)) ;;
-    [mM]*) unit=$((1 << 20)) ;;
-    [gG]*) unit=$((1 << 30)) ;;
-    [tT]*) unit=$((1 << 40)) ;;
-    *) return 0 ;;
-  esac
-  local thousandths=${BASH_REMATCH[3]}000
-  memory=$(((10#${BASH_REMATCH[1]} * unit + 10#${thousandths:0:3} * unit / 1000) / 1048576))
-}
-
-# Sets sizes to Java's options for a node with so many MiB. The class MemoryPlan has the same formulas.
-size_java() {
-  local all=$(($1 < 512 ? 512 : $1)) heap pages='' huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
-  heap=$(((all - 192) * 5 / 8))
-  heap=$((heap < all / 2 ? heap : all / 2))
-  heap=$((heap < 31744 ? heap : 31744))
-  sizes=("-Xms$((heap < 256 ? heap : 256))m" "-Xmx${heap}m" "-Xmn$((heap / 4 < 128 ? heap / 4 : 128))m"
-    "-XX:MaxDirectMemorySize=$((heap / 4))m" "-Dtorc.launch.memory=$1")
-  [[ ! -r $huge_pages ]] || read -r pages <"$huge_pages" || true
-  [[ $pages != *'[madvise]'* ]] || sizes+=(-XX:+UseTransparentHugePages -Xlog:pagesize=off)
-}
+# Prints the options that size Java for a node with these arguments. The user's options are for the node's Java: here
+# they might start an agent twice, or print a log among the options. The archive of classes takes longer to load than
+# it would save.
+java_sizes() (
+  unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+  exec "$java" "${short_run[@]}" -Xlog:disable -XX:+DisplayVMOutputToStderr -jar "$jar" java-options "$@"
+)
 
 # Prints the first word that is no option. It is the command.
 command_of() {
@@ -233,15 +159,15 @@ command_of() {
 
 # Replaces the script by Java.
 launch() {
-  local memory sizes share=() extra=() self_options=("-Dtorc.command=$called")
+  local printed sizes share=() extra=() self_options=("-Dtorc.command=$called")
   [[ -t 1 ]] || self_options+=(-Dpicocli.ansi=false)
   case $(command_of "$@") in
     server | join | replace | restore)
       make_archive
       use_archive
       read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
-      node_memory "$@"
-      size_java "$memory"
+      printed=$(java_sizes "$@")
+      read -r -a sizes <<<"$printed"
       # All that a node writes is private to its user, also outside of its data directory.
       umask 077
       exec "$java" "${sizes[@]}" "@$options" ${share[@]+"${share[@]}"} "${self_options[@]}" ${extra[@]+"${extra[@]}"} \
@@ -253,17 +179,13 @@ launch() {
       exec "$java" -Xmx1g -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtorc.log.level=warn "${self_options[@]}" \
         ${share[@]+"${share[@]}"} ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"
       ;;
-    check-config)
-      TORC_MEMORY='' node_memory "$@"
-      self_options+=("-Dtorc.launch.memory=$memory")
-      ;;
     up)
       make_archive
       ;;
   esac
   use_archive
-  exec "$java" -Xmx64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${share[@]+"${share[@]}"} \
-    "-Dtorc.jvm.options=$options" "${self_options[@]}" -jar "$jar" "$@"
+  exec "$java" "${short_run[@]}" ${share[@]+"${share[@]}"} "-Dtorc.jvm.options=$options" "${self_options[@]}" \
+    -jar "$jar" "$@"
 }
 
 use_unicode

@@ -2,6 +2,7 @@ package dev.torc.cli;
 
 import dev.torc.cli.local.NodeLauncher;
 import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.node.JavaOptions;
 import dev.torc.cli.node.JoinCommand;
 import dev.torc.cli.node.NodeCommand;
 import dev.torc.cli.node.NodeStarter;
@@ -48,18 +49,21 @@ import picocli.CommandLine.UnmatchedArgumentException;
         "", "From a checkout, ${COMMAND-FULL-NAME} sim SEED replays one seed of the simulation and prints its trace."})
 public final class Main implements Runnable {
 
-  private static final NodeStarter NODE = config -> NodeLife.start(config).map(node -> node::stop);
-
   @CommandLine.Spec
   private CommandLine.Model.CommandSpec spec;
 
   private Main() {}
 
   public static void main(String[] arguments) {
+    if (arguments.length > 0 && arguments[0].equals(JavaOptions.COMMAND)) {
+      JavaOptions.print(arguments);
+      return;
+    }
     followHostNames();
+    NodeStarter starter = config -> NodeLife.start(config).map(node -> node::stop);
     Map<String, String> environment = System.getenv();
     var launcher = NodeLauncher.ofThisProcess(Main.class, environment);
-    System.exit(commandLine(NODE, launcher, environment, arguments).execute(arguments));
+    System.exit(commandLine(starter, launcher, environment, arguments).execute(arguments));
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.torc.verticles.config;
 
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
-import dev.torc.verticles.config.memory.MemorySettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -32,7 +31,6 @@ public record FileCheck(List<String> errors, Set<String> warnings) {
     while (true) {
       try {
         var config = NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(file), omitted, warnings::add));
-        config.memory().checkLaunch(MemorySettings.launchedBytes());
         if (config.machine().isExposed() && config.access().isProtected() && config.access().table().isOpen()) {
           warnings.add(NO_PASSWORD);
         }

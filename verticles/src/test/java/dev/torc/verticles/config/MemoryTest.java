@@ -85,12 +85,4 @@ class MemoryTest {
     assertThat(LongStream.of(4, 32, 64, 256).map(gibibytes -> new MemoryPlan(gibibytes << 30).memtableBytes() >> 20))
         .containsExactly(64L, 128L, 256L, 256L);
   }
-
-  @Test
-  void aSettingThatTheLauncherHasMissedIsRefused() {
-    var memory = node(2, 64 * GIB, Map.of("memory", "2 GiB")).memory();
-    memory.checkLaunch(Optional.of(2 * GIB));
-    memory.checkLaunch(Optional.empty());
-    assertThatThrownBy(() -> memory.checkLaunch(Optional.of(64 * GIB))).hasMessageContaining("a line of its own");
-  }
 }

@@ -8,7 +8,6 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.memory.JavaMemory;
-import dev.torc.verticles.config.memory.MemorySettings;
 import dev.torc.verticles.security.Credential;
 import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.time.FileTime;
@@ -36,6 +35,8 @@ import picocli.CommandLine.Option;
         "A new node of a cluster with a password logs in: with REDISCLI_AUTH, or with its torc.requirepass."})
 public class NodeCommand implements Callable<Integer> {
   static final String ANY_MEMBER = "Any node of the cluster, with its client port.";
+  static final String CONFIG = "--config";
+  static final String SET = "--set";
 
   /** Beyond client.stop-delay. */
   private static final long STOP_MILLIS = 25_000;
@@ -46,7 +47,7 @@ public class NodeCommand implements Callable<Integer> {
   private final List<String> settings = new ArrayList<>();
   private int setFlags;
 
-  @Option(names = "--config", paramLabel = "FILE", description = "A torc.conf (HOCON).")
+  @Option(names = CONFIG, paramLabel = "FILE", description = "A torc.conf (HOCON).")
   private Path file;
 
   @Option(names = "--recover", description = "Renames the database, and fetches its records from the other replicas.")
@@ -117,7 +118,7 @@ public class NodeCommand implements Callable<Integer> {
     set("torc.zone", value);
   }
 
-  @Option(names = "--set", paramLabel = "KEY=VALUE", description = "Any key of torc.conf; may be repeated.")
+  @Option(names = SET, paramLabel = "KEY=VALUE", description = "Any key of torc.conf; may be repeated.")
   void set(List<String> values) {
     // Picocli passes the values of all --set flags so far.
     settings.addAll(values.subList(setFlags, values.size()));
@@ -130,7 +131,6 @@ public class NodeCommand implements Callable<Integer> {
     NodeConfig written = NodeConfig
         .from(new ConfigSources(SetFlags.of(settings, warnings::add), environment, Optional.ofNullable(file),
             warnings::add));
-    written.memory().checkLaunch(MemorySettings.launchedBytes());
     NodeConfig config = withLogin(written.with(PortCheck.freeClusterPort(written, warnings::add),
         PortCheck.freeSentinelPorts(written, warnings::add)));
     System.setProperty("torc.log.level", config.log().level().name());

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -80,10 +81,12 @@ public final class RehearseCommand implements Callable<Integer> {
   }
 
   private static NodeConfig config(Path data, int node, int[] ports, String seeds) {
-    return NodeConfig.of(Map.of("torc.name", "n" + (node + 1), "torc.data", data.resolve("n" + node).toString(),
+    var flags = new HashMap<>(Map.of("torc.name", "n" + (node + 1), "torc.data", data.resolve("n" + node).toString(),
         "torc.client.port", "" + ports[3 * node], "torc.peer.port", "" + ports[3 * node + 1],
         "torc.http.port", "" + ports[3 * node + 2], "torc.cluster.seeds", seeds, "torc.cluster.expect", "2",
         "torc.engine.low-space", "0", "torc.client.stop-delay", "0", "torc.sentinel.port", "off"));
+    flags.put("torc.memory", "1 GiB");
+    return NodeConfig.of(flags);
   }
 
   private static boolean isFormed(NodeQuery query) {

@@ -10,9 +10,6 @@ import java.util.List;
  * The parts of a node's process. From 1 GiB on, half of the memory is heap, and the other parts follow the heap. The
  * rest is left to the system's file cache. Each part is a limit, and is allocated when it is needed.
  *
- * <p>
- * Java needs its sizes before it starts. So deploy/launch.sh has the formulas of {@link #javaOptions} too.
- *
  * @param bytes the memory of the node, at least {@link #LEAST_BYTES}
  */
 public record MemoryPlan(long bytes) {
@@ -59,8 +56,7 @@ public record MemoryPlan(long bytes) {
   public List<String> javaOptions() {
     long heap = heapBytes() / MIB;
     var options = new ArrayList<>(List.of("-Xms" + Math.min(256, heap) + "m", "-Xmx" + heap + "m",
-        "-Xmn" + Math.min(128, heap / 4) + "m",
-        "-XX:MaxDirectMemorySize=" + directBytes() / MIB + "m", "-D" + MemorySettings.LAUNCHED + "=" + bytes / MIB));
+        "-Xmn" + Math.min(128, heap / 4) + "m", "-XX:MaxDirectMemorySize=" + directBytes() / MIB + "m"));
     if (givesHugePagesOnRequest()) {
       options.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
     }

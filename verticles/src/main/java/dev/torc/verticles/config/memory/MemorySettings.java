@@ -2,7 +2,6 @@ package dev.torc.verticles.config.memory;
 
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
-import java.util.Optional;
 
 /**
  * The memory of a node.
@@ -13,8 +12,6 @@ import java.util.Optional;
 public record MemorySettings(MemoryPlan plan, boolean isSet, HeapPlan heap) {
 
   public static final String KEY = "torc.memory";
-  /** The property with the figure, in MiB, from which the launcher has derived the options of this Java. */
-  static final String LAUNCHED = "torc.launch.memory";
   private static final long MOST_BYTES = 64L << 40;
 
   /** @param machineBytes the figure if the configuration names none */
@@ -27,20 +24,6 @@ public record MemorySettings(MemoryPlan plan, boolean isSet, HeapPlan heap) {
       throw new ConfigException(KEY, bytes, "auto, or 512 MiB to 64 TiB");
     }
     return new MemorySettings(new MemoryPlan(bytes), true, heap);
-  }
-
-  /** The figure that the launcher has used; empty if Java was started in another way. */
-  public static Optional<Long> launchedBytes() {
-    return Optional.ofNullable(Long.getLong(LAUNCHED)).map(mebibytes -> mebibytes << 20);
-  }
-
-  /** The launcher is a shell script, and does not read all forms of HOCON. */
-  public void checkLaunch(Optional<Long> launchedBytes) {
-    if (isSet && launchedBytes.isPresent() && launchedBytes.get() != plan.bytes()) {
-      throw ConfigException.line(KEY + " = " + (plan.bytes() >> 20) + " MiB is needed before Java starts, and cannot "
-          + "be read in this form; allowed: a line of its own such as memory = 4 GiB, in the file of --config and in "
-          + "UTF-8, or the environment variable TORC_MEMORY");
-    }
   }
 
   /** The plan for each of the nodes that share this memory. */
