@@ -22,7 +22,7 @@ import java.util.zip.CheckedInputStream;
  * compared when they are read. So they are listed only with their sizes, and the list is made at once.
  *
  * <pre>
- * torc-backup-1 node millis name id    (name and id from format 3 on; earlier releases ignore them)
+ * torc-backup-1 node millis name id    (a copy of format 2 has no name and no id)
  * size checksum path            (a line for each file; the checksum of a table file is -)
  * end checksum                  (of the lines above)
  * </pre>

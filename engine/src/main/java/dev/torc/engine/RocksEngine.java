@@ -250,8 +250,8 @@ public final class RocksEngine implements AutoCloseable {
   }
 
   /**
-   * Called with the lowest format of all members. From format 3 on, the database stores the summaries of collections. A
-   * release of format 2 cannot open it then.
+   * Called with the lowest format of all members. The database writes newer forms, such as the summaries of
+   * collections, only after the first call.
    */
   public void onFormat(int format) {
     database.onFormat(format);

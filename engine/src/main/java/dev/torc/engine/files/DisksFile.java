@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code torc.disks}: the node's own disk, and what it knows of the disks of its peers. It exists from format
- * 5 on. A directory without a readable file has number 0, so peers that know its disk take it for an older copy.
+ * The file {@code torc.disks}: the node's own disk, and what it knows of the disks of its peers. A directory without a
+ * readable file, such as one of formats 1 to 4, has number 0. So peers that know its disk take it for an older copy.
  */
 public final class DisksFile {
   private static final Logger LOG = LoggerFactory.getLogger(DisksFile.class);

@@ -108,7 +108,7 @@ final class CollectionReads {
     return survey.isCounted() ? seen(count.collection(), root, own, range.apart(), survey.withSum(0)) : COUNTING;
   }
 
-  /** Fields are indexed by their expiry from format 3 on. */
+  /** Fields that format 2 has stored are not indexed by their expiry. */
   private boolean canList(Selected.Range range, CollectionCount count) {
     return range.isWhole() || counts.hasIndex(range.type())
         || (range.isOfExpiries() && count.isComplete() && count.summary().nextExpiryMillis() == Summary.NO_EXPIRY);

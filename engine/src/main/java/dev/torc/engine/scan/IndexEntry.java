@@ -25,10 +25,12 @@ import java.util.OptionalLong;
  * entry = nothing             the record decides
  *       | dot (16)            of the only value
  *       | dot 0               a publication has written that value
- *       | dot 1 value         from format 5 on: the record has nothing else
- *       | dot 2 hash (8)      from format 5 on, of an item of a list: {@link Selected.Range#hashOf} its value
+ *       | dot 1 value         the record has nothing else
+ *       | dot 2 hash (8)      of an item of a list: {@link Selected.Range#hashOf} its value
  *       | dot 3 hash (8)      the same if a publication has written it
  * </pre>
+ *
+ * Entries that formats 1 to 4 have stored hold no value and no hash.
  */
 final class IndexEntry {
   static final byte[] ASK_RECORD = {};
@@ -46,7 +48,7 @@ final class IndexEntry {
 
   private IndexEntry() {}
 
-  /** @param format of the cluster */
+  /** @param format of the cluster; 0 until it is known */
   static byte[] of(ValueType type, StoredRecord record, int format) {
     if (record.siblings().size() != 1 || Purge.isSpared(record.siblings().getFirst())) {
       return ASK_RECORD;

@@ -177,7 +177,7 @@ public final class Listings {
             tally.strays());
   }
 
-  /** A store refuses hints from the time when the cluster has format 3, which the table of summaries records. */
+  /** A store refuses hints once it has the table of summaries, which data of formats 1 and 2 lacks. */
   private Reported report(Tables tables) throws RocksDBException {
     var ring = database.ring();
     boolean refuses = tables.has(Table.SUMMARIES) && !ring.isEmpty() && database.book().awaiting() == 0;

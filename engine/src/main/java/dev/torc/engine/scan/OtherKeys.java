@@ -18,7 +18,7 @@ import org.rocksdb.WriteBatch;
 /**
  * An index of the keys in the databases 1 to 15. Their records lie between the elements of all collections, and between
  * each other. With the index, a scan of one database skips all that belongs to others, and the records whose names do
- * not match its pattern. It is kept from format 3 on.
+ * not match its pattern. Data of format 2 lacks it at first.
  */
 public final class OtherKeys implements AutoCloseable {
   private static final byte[] NOTHING = {};

@@ -35,7 +35,7 @@ public final class StoredOutlines {
   /**
    * Updates the row of a record that has changed.
    *
-   * @param format of the cluster
+   * @param format of the cluster; 0 until it is known
    */
   public static void write(Tables tables, WriteBatch batch, byte[] diskKey, StoredRecord before, StoredRecord now,
       int format) throws RocksDBException {

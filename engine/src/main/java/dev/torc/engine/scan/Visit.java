@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
  * has the key of an element that cannot exist.
  *
  * <pre>
- * value = nothing        a release of format 5 wrote it. Such a release ignores the value
+ * value = nothing        format 5 has stored it
  *       | flags order    1: it has an order, 2: it is repeated
  * </pre>
  *

@@ -31,7 +31,7 @@ public enum Table {
   ORDER("order"),
   /**
    * {@link OrderKey} of each collection, to its count and checksum ({@code CollectionCounts}). It is created when the
-   * cluster has reached format 3, and so records that fact.
+   * node knows its cluster, and so records that fact.
    */
   SUMMARIES("summaries"),
   /** Database and {@link DiskKey} of each key in the databases 1 to 15, to nothing ({@code OtherKeys}). */
@@ -44,7 +44,7 @@ public enum Table {
    */
   LEDGER("ledger"),
 
-  /** {@link DiskKey} of a large record to its outline ({@code StoredOutlines}). From format 5 on. */
+  /** {@link DiskKey} of a large record to its outline ({@code StoredOutlines}). The first row creates this table. */
   OUTLINES("outlines"),
   /** The changes that are not uploaded yet ({@link ChangeRows}). From format 7 on, the first row creates this table. */
   CHANGES("changes");

@@ -8,7 +8,7 @@ public enum ValueType {
   SORTED_SET("zset"),
   LIST("list"),
   STREAM("stream"),
-  /** A large string that is changed in place. It is stored as a collection of segments, from format 4 on. */
+  /** A large string that is changed in place. It is stored as a collection of segments. */
   SEGMENTS("string"),
   /** A JSON document. It is stored as one value, from format 7 on. */
   JSON("ReJSON-RL");

@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
  * all come to the same key.
  *
  * <p>
- * A running cluster may not demand a key yet, such as one with nodes of format 2. If a seed answers as a member of such
- * a cluster, a new node drops its provisional key. A node that has had the key of a cluster never does that.
+ * A running cluster may not demand a key yet, such as one in which a member lacks it. If a seed is a member of such a
+ * cluster, a new node drops its provisional key. A node that has had the key of a cluster never does that.
  */
 public final class KeySearch {
   static final String HOW_TO_LOG_IN = "Give this node the password of an administrator, in REDISCLI_AUTH (with --user,"
@@ -99,7 +99,7 @@ public final class KeySearch {
     found.stream().filter(it -> it.kind == Kind.DIFFERS).forEach(it -> warnings.warn(it.text));
     var open = found.stream().filter(it -> it.kind == Kind.OPEN).findFirst();
     if (open.isPresent() && key.stage() == Stage.PROVISIONAL) {
-      // Older releases have a secret only together with TLS.
+      // With TLS, the members may have the same secret, and wait until all of them have it.
       if (key.hasSecret() && config.peer().tls().mode() == PeerTls.Mode.NO) {
         return Optional.of(open.get().text + ", but this node has a torc.cluster.secret. Give it to the members first");
       }

@@ -26,8 +26,7 @@ record BackupOrder(String id, String name, String target, String lease, BackupRo
    * @param steps that it has completed in this attempt
    * @param isLate whether its hold has ended too early
    * @param failure empty if there is none
-   * @param whole the slots in which its copy has all that it has acknowledged. A node of format 5 only says whether
-   *   these are all
+   * @param whole the slots in which its copy has all that it has acknowledged.
    */
   record Progress(NodeId node, int attempt, int steps, boolean isLate, String failure, SlotSet whole,
       Optional<BackupManifest.Copy> copy) {
@@ -37,13 +36,13 @@ record BackupOrder(String id, String name, String target, String lease, BackupRo
 
     static Progress of(Bytes encoded) {
       var json = new JsonObject(encoded.text());
-      var slots = BitSet.valueOf(json.getBinary("slots", new byte[0]));
+      var slots = BitSet.valueOf(json.getBinary("slots"));
       return new Progress(new NodeId(json.getLong("node")), json.getInteger("attempt", 0), json.getInteger("steps"),
-          json.getBoolean("late", false), json.getString("failure"),
-          json.getBoolean("whole") ? SlotSet.ALL : SlotSet.where(slots::get),
+          json.getBoolean("late", false), json.getString("failure"), SlotSet.where(slots::get),
           Optional.ofNullable(json.getJsonObject("copy")).map(BackupManifest.Copy::of));
     }
 
+    /** A leader of format 6 demands the field {@code whole}. */
     Bytes encoded() {
       var slots = new BitSet();
       whole.ranges().forEach(range -> slots.set(range.from(), range.to() + 1));

@@ -57,8 +57,8 @@ public final class Handshake {
   }
 
   /**
-   * The answer of a closed node to a connection that has not proved the key. A new node of format 2 reads it as the
-   * reason for which it is refused.
+   * The answer of a closed node to a connection that has not proved the key. Nodes of format 6 compare the whole frame,
+   * so the texts must not change.
    */
   public enum Demand {
     OF_MEMBER("the cluster admits only nodes that prove its key; upgrade this node"),

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param key empty if the node has none
  * @param isSecret whether the key came from {@code cluster.secret}
- * @param next follows the key in the line during a renewal, from format 5 on; otherwise empty
+ * @param next follows the key in the line during a renewal; otherwise empty
  */
 record KeyFile(Stage stage, String key, boolean isSecret, String next) {
   static final KeyFile NONE = new KeyFile(Stage.OPEN, "", false);

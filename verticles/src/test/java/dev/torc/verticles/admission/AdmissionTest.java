@@ -155,7 +155,8 @@ class AdmissionTest {
       assertThat(older.getInputStream().readAllBytes()).isEqualTo(framed(Demand.OF_MEMBER.encode()));
       assertThat(nodes.ask("a", PASSWORD, "SET k v")).isEqualTo("+OK");
 
-      var syn = GossipCodec.encode(new GossipMessage.Syn("torc", 0, 1, 0, 0, 0, List.of(STRANGER), List.of()), 1);
+      var syn = GossipCodec.encode(new GossipMessage.Syn("torc", 0, 1, 0, 0, 0, List.of(STRANGER), List.of()),
+          Format.FIFTH);
       udp.send(new DatagramPacket(syn, syn.length, InetAddress.getLoopbackAddress(), nodes.peerPort("a")));
       nodes.start("c", settings);
       assertTellsNothing("c");

@@ -4,11 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.data.ring.SlotSet;
-import dev.torc.protocol.Bytes;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class BackupOrderTest {
   @Test
@@ -17,14 +14,6 @@ class BackupOrderTest {
         Optional.empty());
 
     assertThat(BackupOrder.Progress.of(progress.encoded())).isEqualTo(progress);
-    assertThat(progress.encoded().text()).as("for a leader of format 5").contains("\"whole\":false");
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aNodeOfFormatFiveCountsForAllSlotsOrForNone(boolean isWhole) {
-    var former = "{\"node\":1,\"steps\":4,\"failure\":\"\",\"whole\":" + isWhole + ",\"copy\":null}";
-
-    assertThat(BackupOrder.Progress.of(Bytes.of(former)).whole()).isEqualTo(isWhole ? SlotSet.ALL : SlotSet.NONE);
+    assertThat(progress.encoded().text()).as("for a leader of format 6").contains("\"whole\":false");
   }
 }

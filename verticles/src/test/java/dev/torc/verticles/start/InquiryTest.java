@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.membership.gossip.Address;
 import dev.torc.cluster.membership.start.StartEffect;
-import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberAccess;
 import dev.torc.cluster.network.message.MemberState;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node starts, and its seed answers as a member of format 2, which knows no key. */
+/** A node starts, and its seed answers as a member that demands no key. */
 class InquiryTest {
   @TempDir
   Path directory;
@@ -35,7 +34,7 @@ class InquiryTest {
   @BeforeEach
   void open() throws IOException {
     seed = new TellingPeer();
-    seed.says(member(2).inFormat(Format.SECOND));
+    seed.says(member(2));
   }
 
   @AfterEach
@@ -65,7 +64,7 @@ class InquiryTest {
   }
 
   @Test
-  void aNewNodeWithAPasswordCanJoinAClusterThatIsNotUpgradedYet() {
+  void aNewNodeWithAPasswordCanJoinAClusterThatDemandsNoKeyYet() {
     assertThat(begun("requirepass", "password").key().stage()).isEqualTo(Stage.OPEN);
   }
 

@@ -16,13 +16,11 @@ import java.util.StringJoiner;
  * @param write the level of a write without a level
  * @param replicas N, 1 … {@link #MAX_REPLICAS}; a smaller cluster has one replica on each node
  * @param mode which path the commands take
- * @param events which notifications clients can get; only for all keys, from format 2 on
+ * @param events which notifications clients can get; only for all keys
  */
 public record Policy(Optional<Conflict> conflict, Optional<Level> read, Optional<Level> write, OptionalInt replicas,
     Optional<Mode> mode, Optional<EventClasses> events) {
   public static final int MAX_REPLICAS = 16;
-  /** The lowest format of the cluster that supports {@link Mode#MERGE}. */
-  public static final int MERGE_FORMAT = 3;
   /** Sets nothing. */
   public static final Policy NONE = new Policy(Optional.empty(), Optional.empty(), Optional.empty(),
       OptionalInt.empty(), Optional.empty());

@@ -14,7 +14,6 @@ import java.util.Objects;
  */
 public record RingMember(NodeId id, int position, int weight, String zone, String dataCenter) {
   public static final int MAX_WEIGHT = 64;
-  /** From format 4 on. */
   public static final int FIRST_IN_ZONE = 2 * PositionTable.MAX_POSITIONS;
 
   public RingMember {

@@ -22,7 +22,7 @@ public sealed interface BatchAnswer extends StoreAnswer {
   StoreAnswer NO_ROOM = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
       "the disk has no room for the writes of a large command");
 
-  /** @param unsettled the voters whose watermarks are overdue at this ledger. From format 4 on */
+  /** @param unsettled the voters whose watermarks are overdue at this ledger */
   record Yes(List<NodeId> unsettled) implements BatchAnswer {
     public Yes() {
       this(List.of());
@@ -35,7 +35,7 @@ public sealed interface BatchAnswer extends StoreAnswer {
   /**
    * A vote against the batch, because a committed batch had these of its requests.
    *
-   * @param places of the committed batches. From format 4 on
+   * @param places of the committed batches
    * @param commitMillis the latest of their commit times, or {@link BatchHeader#NO_COMMIT_TIME}. From format 7 on
    */
   record Done(List<KeptReply> replies, List<Place> places, long commitMillis) implements BatchAnswer {
@@ -61,7 +61,7 @@ public sealed interface BatchAnswer extends StoreAnswer {
   /**
    * The node takes no part in the decision: it has lost what it has promised, or was no replica.
    *
-   * @param hasVotedYes whether it can still read its yes. Sent from format 5 on
+   * @param hasVotedYes whether it can still read its yes
    */
   record Outside(boolean hasVotedYes) implements BatchAnswer {}
 
@@ -76,11 +76,11 @@ public sealed interface BatchAnswer extends StoreAnswer {
    * such a batch, will take none, and is in no round of its recovery.
    *
    * @param formerMillis a batch up to this stamp is not settled, because a former disk may return with its vote; 0 if
-   *   none can. From format 5 on
+   *   none can
    */
   record Watermark(long beforeMillis, List<Long> exceptions, long formerMillis) implements BatchAnswer {}
 
-  /** @param relayed the last watermarks that the replica has got of the silent voters. From format 6 on */
+  /** @param relayed the last watermarks that the replica has got of the silent voters */
   record Watermarks(Watermark own, Map<NodeId, Watermark> relayed) implements BatchAnswer {}
 
   /**

@@ -95,8 +95,8 @@ public sealed interface BatchStep extends StoreStep {
   /**
    * The outcome. The replica merges the writes of a committed batch, and releases the locks.
    *
-   * @param batch for a replica that may not have stored it. Without it, a commit waits for the replica's vote from
-   *   format 5 on. The answer then says nothing about the writes, unless the replica had voted yes
+   * @param batch for a replica that may not have stored it. Without it, a commit waits for the replica's vote. The
+   *   answer then says nothing about the writes, unless the replica had voted yes
    */
   record End(long id, Verdict verdict, Optional<Batch> batch) implements BatchStep {
     @Override
@@ -121,8 +121,7 @@ public sealed interface BatchStep extends StoreStep {
   /**
    * Asks which old batches the replica still needs. Answered with {@link BatchAnswer.Watermark}, after a sync.
    *
-   * @param silent voters that do not answer the sender. If there are any, the answer is {@link BatchAnswer.Watermarks}.
-   *   A node of format 5 does not get this list
+   * @param silent voters that do not answer the sender. If there are any, the answer is {@link BatchAnswer.Watermarks}
    */
   record AskWatermark(List<NodeId> silent) implements BatchStep {
     public AskWatermark() {

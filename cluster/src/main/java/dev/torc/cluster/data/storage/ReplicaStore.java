@@ -31,8 +31,8 @@ public interface ReplicaStore {
   List<StoreAnswer> perform(List<StoreStep> steps, Moment now);
 
   /**
-   * Replaces up to {@code limit} expired strings by tombstones, and reports expired collections and fields. From format
-   * 3 on it also drops elements that a deletion of their key has removed. Returns how many values it looked at.
+   * Replaces up to {@code limit} expired strings by tombstones, and reports expired collections and fields. It also
+   * drops elements that a deletion of their key has removed. Returns how many values it looked at.
    */
   int sweepExpired(int limit, Moment now, ExpiryListener listener);
 

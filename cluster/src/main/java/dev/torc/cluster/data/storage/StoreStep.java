@@ -652,7 +652,7 @@ public sealed interface StoreStep
    *
    * @param database below {@link Key#LAST_DATABASE}, or {@link #EVERY_DATABASE}, {@link #ELEMENTS} or {@link #SIBLINGS}
    * @param withHidden whether it also lists keys whose values lie behind a later deletion
-   * @param pattern keys that do not match it may be left out. From format 6 on
+   * @param pattern keys that do not match it may be left out
    */
   record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, boolean withHidden,
       Optional<Glob> pattern) implements StoreStep {

@@ -115,7 +115,7 @@ public sealed interface TreeStep extends StoreStep {
    * position are always on one page.
    *
    * @param from a place within the leaf
-   * @param to the first place that is left out. Before format 3, it is the end of the leaf
+   * @param to the first place that is left out
    */
   record Digests(Scope scope, int leaf, ScanPoint from, ScanPoint to) implements TreeStep {
     /** A page ends after so many keys, or so many bytes of keys. */

@@ -4,7 +4,7 @@ import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 
 /**
- * Removes all elements of a collection but some, by one write of the key's record. From format 5 on.
+ * Removes all elements of a collection but some, by one write of the key's record.
  *
  * <p>
  * A purge concerns only values that batches or a {@link Publication} have written. These are on a majority, so the

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * it acquires a slot.
  *
  * <p>
- * Until the cluster has format 5, no disks are known. Then a later generation makes the directory an older copy.
+ * A directory of formats 1 to 4 has no disk with a number. Any later generation makes it an older copy.
  *
  * @param generation the latest that the directory or a member knows
  * @param known the disks of this node, as the directory and the members know them
@@ -106,12 +106,9 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
       return all.values().stream().map(report -> report.known().of(member)).reduce(Disks.NONE, Disks::merge);
     }
 
-    /** An answer of format 4 has no report. If all members have answered, no later answer can add anything. */
+    /** If all members have answered, no later answer can add anything. */
     private boolean confirm(State answer, Ring ring) {
-      if (answer.disks().isEmpty()) {
-        return true;
-      }
-      var disk = current.get(answer.disks().get().from());
+      var disk = answer.disks().map(report -> current.get(report.from())).orElse(null);
       return disk != null && !disk.acquired().isEmpty() || haveAnswered(answer.entries().stream()
           .filter(entry -> entry.state() == MemberState.NORMAL).map(Member::id).toList(), ring);
     }

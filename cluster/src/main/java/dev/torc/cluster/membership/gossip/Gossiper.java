@@ -104,7 +104,7 @@ public final class Gossiper {
   private int structure = -1;
   /** Whether an entry has changed since the last announcement. */
   private boolean changed = true;
-  /** The topology that this node follows; empty until the cluster has formed with format 2. */
+  /** The topology that this node follows; empty until the cluster has agreed on its first one. */
   private Optional<Topology> topology = Optional.empty();
   private long epoch;
   private long nextFetchMillis = Long.MIN_VALUE;

@@ -1,7 +1,6 @@
 package dev.torc.cluster.membership.gossip;
 
 import dev.torc.cluster.membership.gossip.KeySpread.Step;
-import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.Member;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -35,8 +34,9 @@ public record KeyRenewal(KeySpread spread, long outdated) {
     }
     long winner = winner();
     if (winner == 0) {
-      return all().allMatch(it -> isClosed(it) && it.format() > Format.FOURTH
-          && it.id().compareTo(spread.self().id()) >= 0) ? new Step.MakeNext() : new Step.Wait();
+      return all().allMatch(it -> isClosed(it) && it.id().compareTo(spread.self().id()) >= 0)
+          ? new Step.MakeNext()
+          : new Step.Wait();
     }
     if ((own | 1) != winner) {
       return new Step.Wait();

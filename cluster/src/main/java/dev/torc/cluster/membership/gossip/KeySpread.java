@@ -11,9 +11,9 @@ import java.util.List;
  * of the entries that one member knows. An entry names a key by its digest.
  *
  * <p>
- * When all members have format 3, the member with the lowest id makes a key. Each member that has it offers it to those
- * that lack it. This happens without a password, too. So a member that is down when a password is set has the key. If
- * lost disks lead to two keys, the one with the lower digest wins.
+ * The member with the lowest id makes a key. Each member that has it offers it to those that lack it. This happens
+ * without a password, too. So a member that is down when a password is set has the key. If lost disks lead to two keys,
+ * the one with the lower digest wins.
  *
  * <p>
  * A member <em>closes</em> when the cluster is guarded and all members have the key, those that are down included. So
@@ -24,9 +24,6 @@ import java.util.List;
  * @param others the entries of all other members
  */
 public record KeySpread(Member self, List<Member> others) {
-  /** The first format whose nodes prove the key. */
-  public static final int FORMAT = 3;
-
   /** The next step. */
   public sealed interface Step {
     record Wait() implements Step {}
@@ -57,7 +54,7 @@ public record KeySpread(Member self, List<Member> others) {
 
   /** @param isGuarded whether this node has a password, a secret or the protected mode */
   public Step next(boolean isGuarded) {
-    if (!areAllKnown()) {
+    if (!isMember()) {
       return new Step.Wait();
     }
     if (key(self).hasSecret() && others.stream().allMatch(it -> key(it).hasSecret())) {
@@ -82,21 +79,20 @@ public record KeySpread(Member self, List<Member> others) {
 
   /** Whether this node takes a key that another node offers. */
   public boolean takes(long digest) {
-    return !key(self).isClosed() && areAllKnown() && digest != 0 && digest == winner();
+    return !key(self).isClosed() && isMember() && digest != 0 && digest == winner();
   }
 
-  /** The other members for which this node waits: those of an older format, or else those without the key. */
+  /** The other members that lack the key. An entry that format 1 or 2 has stored names none. */
   public List<Member> lacking() {
-    var older = others.stream().filter(it -> it.format() < FORMAT).toList();
     long winner = winner();
-    return older.isEmpty() ? others.stream().filter(it -> winner == 0 || key(it).digest() != winner).toList() : older;
+    return others.stream().filter(it -> winner == 0 || key(it).digest() != winner).toList();
   }
 
   public boolean isAnyClosed() { return others.stream().anyMatch(it -> key(it).isClosed()); }
 
-  /** A copy of an entry that came through a node of an older format lacks the key. */
-  private boolean areAllKnown() {
-    return self.founders() != 0 && others.stream().allMatch(it -> it.format() >= FORMAT && it.form() >= FORMAT);
+  /** A founder does not know all members until the cluster has formed. */
+  private boolean isMember() {
+    return self.founders() != 0;
   }
 
   /** The digest of the key that all members are to have; 0 if no member has one. */

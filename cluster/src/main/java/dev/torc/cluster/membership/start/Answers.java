@@ -36,7 +36,7 @@ public record Answers(List<Answer> all) {
           : 0;
     }
 
-    /** False for an answer of format 4, which does not name its sender. */
+    /** Only the report of disks names the sender. */
     boolean isFrom(NodeId node) {
       return state.disks().map(DiskReport::from).filter(node::equals).isPresent();
     }

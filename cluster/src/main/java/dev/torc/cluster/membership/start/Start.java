@@ -148,7 +148,7 @@ public final class Start {
         && !directory.others().isEmpty()) {
       fail(unreachable("this member", config.address()));
     } else {
-      // A node of format 4 that has joined is one generation ahead of its file.
+      // If a node joined with format 4, its stored entry may be one generation ahead of its identity file.
       var own = directory.label().orElseThrow();
       label = new DirectoryLabel(own.id(), Math.max(own.generation(), self().generation()), own.known());
       heardOf.add(Address.of(self()));

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 
 /**
  * The databases in which a member holds keys. Gossip spreads them, so each node can list all databases without a
- * request. From format 6 on.
+ * request.
  *
  * @param keys by database, in the slots that the member counts. It is 0 if other members count all of its keys
  */

@@ -7,13 +7,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a node is fit for. The node judges that itself, and gossip spreads it from format 4 on. It is a preference: an
- * unfit node still does what no other node can do, and safety never depends on it.
+ * What a node is fit for. The node judges that itself, and gossip spreads it. It is a preference: an unfit node still
+ * does what no other node can do, and safety never depends on it.
  *
  * @param bits one for each {@link Trouble}, by its ordinal
  * @param quarters of its anchors that the node executes. A node that becomes fit takes them back one by one, and a
  *   saturated one gives some away
- * @param remoteness its time to a majority in coarse steps, 0 for the shortest. From format 5 on
+ * @param remoteness its time to a majority in coarse steps, 0 for the shortest
  */
 public record Fitness(int bits, int quarters, int remoteness) {
 

@@ -34,7 +34,7 @@ public sealed interface GossipMessage {
     /** The digest of the sender's policies. */
     long policies();
 
-    /** The epoch of the topology that the sender follows; 0 if it is not known. From format 2 on. */
+    /** The epoch of the topology that the sender follows; 0 if it is not known. */
     long epoch();
   }
 
@@ -127,9 +127,9 @@ public sealed interface GossipMessage {
    * have not made two tables equal, or where another node follows a later topology.
    *
    * @param topology empty until the first one is agreed on
-   * @param disks from format 5 on
-   * @param policies those that were set at run time; from format 5 on
-   * @param configured the sender's configured policies that are in force. From format 6 on
+   * @param disks what the sender has stored of the disks of all members
+   * @param policies those that were set at run time
+   * @param configured the sender's configured policies that are in force; empty in the form of format 5
    */
   record State(String cluster, List<Member> entries, List<Suspicion> suspicions,
       Optional<Topology> topology, Optional<DiskReport> disks, List<PolicyEntry> policies,

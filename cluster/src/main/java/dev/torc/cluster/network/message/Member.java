@@ -24,9 +24,9 @@ import java.util.Objects;
  *   all
  * @param position its first position as a {@link RingMember}; -1 if it has none yet
  * @param form the {@link Format} in which this copy of the entry came; it lacks the fields of later formats
- * @param ports further ports for clients. From format 2 on
- * @param service whether the member serves clients. From format 2 on
- * @param access how the member and its peers admit each other. From format 3 on
+ * @param ports further ports for clients
+ * @param service whether the member serves clients
+ * @param access how the member and its peers admit each other
  */
 public record Member(NodeId id, String name, long generation, long version, long heartbeat, String host, int clientPort,
     int peerPort, String zone,
@@ -37,8 +37,8 @@ public record Member(NodeId id, String name, long generation, long version, long
   private static final int LIFE_BITS = 14;
   private static final long REVISION = 1L << LIFE_BITS;
   /**
-   * The upper bits of the version are the format. The bits below are enough for eight years of changes. Nodes of format
-   * 1 pass the whole version on, and their own versions have 0 there.
+   * The upper bits of the version are the format. The bits below are enough for eight years of changes. An entry that
+   * format 1 has stored has 0 there.
    */
   private static final int FORMAT_SHIFT = 41;
 
@@ -56,7 +56,6 @@ public record Member(NodeId id, String name, long generation, long version, long
    *
    * @param cluster for clients without TLS
    * @param tls for clients with TLS
-   * @param sentinel from format 4 on
    */
   public record ClientPorts(int cluster, int tls, SentinelPorts sentinel) {
     public static final ClientPorts NONE = new ClientPorts(0, 0);

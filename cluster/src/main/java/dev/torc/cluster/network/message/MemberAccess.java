@@ -1,12 +1,12 @@
 package dev.torc.cluster.network.message;
 
 /**
- * The part of a member's entry that says how the member and its peers admit each other. From format 3 on.
+ * The part of a member's entry that says how the member and its peers admit each other.
  *
  * @param certificateEndSeconds the end of its certificate, in seconds since 1970; 0 if it has none
  * @param isCutOff whether it cannot connect to most of the members that it hears by gossip
- * @param foundsAlone whether it would found a cluster of its own on an empty disk. From format 5 on
- * @param policies the digest of its configured policies that are in force; 0 if it is not known. From format 6 on
+ * @param foundsAlone whether it would found a cluster of its own on an empty disk
+ * @param policies the digest of its configured policies that are in force; 0 if it is not known
  * @param levels its default levels, in the words of the configuration; empty if they are not known. From format 7 on
  */
 public record MemberAccess(KeyState key, long certificateEndSeconds, boolean isCutOff, boolean foundsAlone,

@@ -6,19 +6,18 @@ package dev.torc.cluster.network.message;
  * @param keys about how many keys it holds, including replicas
  * @param diskBytes size of its data directory
  * @param startedAtMillis start of its process, wall time in milliseconds since 1970
- * @param fitness from format 4 on
  */
 public record NodeLoad(long keys, long diskBytes, long startedAtMillis, Room room, Fitness fitness,
     DatabaseSizes databases) {
   public static final NodeLoad NONE = new NodeLoad(0, 0, 0);
 
   /**
-   * What is left of the machine. From format 2 on.
+   * What is left of the machine.
    *
    * @param usableBytes free space on the disk; 0 if it is not known
    * @param daysLeft in how many days the disk will be nearly full; 0 if it is not known or far away
    * @param busyPercent how busy the storage was in the last hour
-   * @param batchBytes the memory for the keys and writes of a long script; 0 if it is not known. From format 4 on
+   * @param batchBytes the memory for the keys and writes of a long script; 0 if it is not known
    */
   public record Room(long usableBytes, int daysLeft, int busyPercent, long batchBytes) {
     public static final Room UNKNOWN = new Room(0, 0, 0);

@@ -17,7 +17,6 @@ import dev.torc.cluster.data.ring.PreferenceList;
 import dev.torc.cluster.data.ring.SlotRange;
 import dev.torc.cluster.data.storage.BatchAnswer;
 import dev.torc.cluster.data.storage.BatchStep;
-import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
@@ -32,7 +31,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The binary form of batches, of the steps that commit them, and of their answers. From format 3 on.
+ * The binary form of batches, of the steps that commit them, and of their answers.
  *
  * <pre>
  * header = id (8) epoch stamp deadline keep patience [0 commit time] places voters     the time from format 7 on
@@ -53,9 +52,8 @@ public final class BatchCodec {
   private static final int STAGE = 10;
   private static final int PREPARE_STAGED = 11;
   private static final int LONG_CLAIM = 12;
-  /** From format 5 on. The mark is never left out, because the executor relies on it. */
+  /** The mark is never left out, because the executor relies on it. */
   private static final int PREPARE_NEAR = 13;
-  /** From format 6 on, as is its answer. */
   private static final int ASK_WATERMARKS = 14;
   /** From format 7 on. */
   private static final int PREPARE_WITH_BID = 15;
@@ -95,8 +93,7 @@ public final class BatchCodec {
       case BatchStep.End it ->
         out.u8(END).i64(it.id()).u8(it.verdict().ordinal()).optional(it.batch(), BatchCodec::write);
       case BatchStep.Await it -> writeIds(it.batches(), out.u8(AWAIT)).varint(it.mostMillis());
-      case BatchStep.AskWatermark it when !it.silent().isEmpty() && out.format() > Format.FIFTH ->
-        writeNodes(it.silent(), out.u8(ASK_WATERMARKS));
+      case BatchStep.AskWatermark it when !it.silent().isEmpty() -> writeNodes(it.silent(), out.u8(ASK_WATERMARKS));
       case BatchStep.AskWatermark it -> out.u8(ASK_WATERMARK);
       case BatchStep.Fence it ->
         write(it.after(), out.u8(FENCE).u16(it.slots().from()).u16(it.slots().to()).i64(it.stampMillis()));

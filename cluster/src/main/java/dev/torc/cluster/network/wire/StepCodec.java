@@ -30,7 +30,6 @@ import dev.torc.cluster.data.storage.element.Selected;
 import dev.torc.cluster.data.storage.slot.ScanPoint;
 import dev.torc.cluster.data.version.Outlines;
 import dev.torc.cluster.data.version.StoredRecord;
-import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.wire.gossip.DiskCodec;
 import dev.torc.cluster.network.wire.record.CausalityCodec;
 import dev.torc.cluster.network.wire.record.RecordCodec;
@@ -89,7 +88,6 @@ final class StepCodec {
   private static final int OUTLINING = 72;
 
   private static final int SCAN_WITH_HIDDEN = 75;
-  /** From format 6 on. */
   private static final int SCAN_MATCHING = 76;
   /** From format 7 on, as a step and as an answer. */
   private static final int COUNT_WITH_HASHES = 85;
@@ -349,7 +347,7 @@ final class StepCodec {
 
   private static void writeMerged(StoreAnswer.Merged merged, ByteWriter out) {
     var before = merged.before();
-    boolean hasBatchHlc = before.batchHlc() != 0 && out.format() > Format.FIFTH;
+    boolean hasBatchHlc = before.batchHlc() != 0;
     out.i64(before.rank()).i64(before.actor()).u8((before.isLive() ? LIVE : 0) | (before.isUnseen() ? UNSEEN : 0)
         | (merged.counts().isEmpty() ? 0 : WITH_COUNTS) | (hasBatchHlc ? WITH_BATCH_HLC : 0));
     if (hasBatchHlc) {

@@ -23,8 +23,8 @@ import java.util.List;
  * proof = flags (1) [count holder (8) …] [fingerprint (8)]
  * </pre>
  *
- * The most recently used keys come first. The keys that do not fit are represented by their buckets. From format 5 on,
- * each key has a proof for its elements.
+ * The most recently used keys come first. The keys that do not fit are represented by their buckets. Each key has a
+ * proof for its elements, unless a program has kept the token from format 4 or earlier.
  */
 public final class SessionToken {
   public static final int MAX_CHARS = 8 * 1024;

@@ -15,8 +15,8 @@ import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Brings back the values of this replica's {@link EarlyTombstones}. When the cluster has format 4, no new ones appear.
- * The task then reads all tombstones of keys once, and merges the records of the other replicas into each early one.
+ * Brings back the values of this replica's {@link EarlyTombstones}. Only data of formats 1 to 3 has them. The task
+ * reads all tombstones of keys once, and merges the records of the other replicas into each early one.
  */
 public final class EarlyExpiries implements BackgroundTask {
 

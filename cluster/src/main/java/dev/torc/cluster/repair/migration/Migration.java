@@ -11,8 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /**
- * Completes the strong operations of formats 1 and 2, once the cluster has format 3. From then on no acceptor changes
- * its state.
+ * Completes the strong operations of formats 1 and 2. No acceptor changes its state any more.
  *
  * <ol>
  * <li>The store reads its states, and lists the <em>open</em> keys: those with a lock, or with a value that the record

@@ -18,9 +18,9 @@ import java.util.TreeSet;
 
 /**
  * Replaces deleted values of elements by tombstones, so that their space is freed and the {@link Reaper} can remove
- * them. A deletion of a whole key writes only the record of the key, which says what it has deleted. From format 3 on,
- * a store drops such elements by itself ({@link StoredRecord#isDroppedBy}). This task finds the rest: deleted values
- * beside live ones, hidden values that will never be shown, and whatever a store has missed.
+ * them. A deletion of a whole key writes only the record of the key, which says what it has deleted. A store drops such
+ * elements by itself ({@link StoredRecord#isDroppedBy}). This task finds the rest: deleted values beside live ones,
+ * hidden values that will never be shown, and whatever a store has missed.
  *
  * <p>
  * Each node does this for its own store, one page of elements after the other. Every replica makes the same tombstones,
@@ -48,7 +48,7 @@ public final class ElementSweep implements BackgroundTask {
   private boolean hasDeleted;
   private long keptBytes;
 
-  /** @param patienceMillis how long after a deletion it leaves the elements to the store, from format 3 on */
+  /** @param patienceMillis how long after a deletion it leaves the elements to the store */
   public ElementSweep(long patienceMillis) {
     this.patienceMillis = patienceMillis;
   }

@@ -24,8 +24,7 @@ public record ExpiryTimes(boolean mayDelay) {
 
   /**
    * Whether a write needs no entry in the index, because it only puts off an expiry that is still ahead, or in its
-   * delay. The sweep finds the key by the earlier entry, and plans to come back. A release of format 2 does not do
-   * that.
+   * delay. The sweep finds the key by the earlier entry, and plans to come back.
    */
   public boolean isPutOff(StoredRecord before, StoredRecord now, long wallMillis) {
     long earlier = onlyExpiry(before);

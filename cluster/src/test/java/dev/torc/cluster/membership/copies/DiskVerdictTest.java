@@ -15,7 +15,6 @@ import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.data.ring.Ring;
 import dev.torc.cluster.data.ring.SlotSet;
 import dev.torc.cluster.data.ring.Topology;
-import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.GossipMessage.State;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberState;
@@ -118,10 +117,16 @@ class DiskVerdictTest {
   }
 
   @Test
-  void withAnswersOfFormatFourTheGenerationDecides() {
-    assertThat(kind(Disk.FIRST, sent(answer(2, OWN, GENERATION, EMPTY), Format.FOURTH))).isEqualTo(LATEST);
-    var later = verdict(Disk.FIRST, sent(answer(2, OWN, 6), Format.FOURTH));
+  void withoutADiskNumberTheGenerationDecides() {
+    assertThat(kind(Disk.FIRST, answer(2, OWN, GENERATION))).isEqualTo(LATEST);
+    var later = verdict(Disk.FIRST, answer(2, OWN, 6));
     assertThat(later).isEqualTo(new DiskVerdict(OLDER_COPY, 6, Disks.NONE, SlotSet.NONE));
+  }
+
+  @Test
+  void anAnswerWithoutAReportConfirmsNothing() {
+    var answer = new State("torc", entries(GENERATION), List.of(), Optional.of(TOPOLOGY), Optional.empty(), List.of());
+    assertThat(kind(OWN, answer)).isEqualTo(UNCONFIRMED);
   }
 
   private static DiskVerdict.Kind kind(Disk own, State... answers) {
@@ -140,11 +145,11 @@ class DiskVerdictTest {
   private static State answer(int from, Disk runsOn, long generation, Disk... known) {
     var disks = KnownDisks.NONE.with(new NodeId(from), Disks.of(runsOn)).with(SELF, new Disks(List.of(known)));
     return sent(new State("torc", entries(generation), List.of(), Optional.of(TOPOLOGY),
-        Optional.of(new DiskReport(new NodeId(from), disks)), List.of()), Format.CURRENT);
+        Optional.of(new DiskReport(new NodeId(from), disks)), List.of()));
   }
 
-  private static State sent(State state, int format) {
-    return (State) GossipCodec.decode(GossipCodec.encode(state, format));
+  private static State sent(State state) {
+    return (State) GossipCodec.decode(GossipCodec.encode(state));
   }
 
   private static List<Member> entries(long generation) {

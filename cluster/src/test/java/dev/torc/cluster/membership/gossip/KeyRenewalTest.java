@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.membership.gossip.KeySpread.Step;
-import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberAccess;
 import dev.torc.cluster.network.message.MemberAccess.KeyState;
@@ -34,10 +33,9 @@ class KeyRenewalTest {
   }
 
   @Test
-  void noKeyIsDrawnUntilAllMembersAreClosedAndHaveFormat5() {
+  void noKeyIsDrawnUntilAllMembersAreClosed() {
     var open = member(2, OLD).withAccess(MemberAccess.NONE.with(new KeyState(OLD, false, false)));
 
-    assertThat(renewal(member(1, OLD), member(2, OLD).inFormat(Format.FOURTH)).next()).isEqualTo(new Step.Wait());
     assertThat(renewal(member(1, OLD), open).next()).isEqualTo(new Step.Wait());
     assertThat(renewal(member(2, OLD), member(1, OLD)).next()).isEqualTo(new Step.Wait());
     assertThat(renewal(member(1, OLD), member(2, OLD)).next()).isEqualTo(new Step.MakeNext());

@@ -5,12 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.membership.gossip.KeySpread.Step;
 import dev.torc.cluster.network.message.Format;
-import dev.torc.cluster.network.message.GossipMessage;
 import dev.torc.cluster.network.message.Member;
 import dev.torc.cluster.network.message.MemberAccess;
 import dev.torc.cluster.network.message.MemberAccess.KeyState;
 import dev.torc.cluster.network.message.MemberState;
-import dev.torc.cluster.network.wire.gossip.GossipCodec;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -31,28 +29,17 @@ class KeySpreadTest {
     return KeySpread.of(self, List.of(others)).next(isGuarded);
   }
 
-  private static Member sent(Member member, int format) {
-    var bytes = GossipCodec.encode(new GossipMessage.Ack2("c", List.of(member)), format);
-    return ((GossipMessage.Ack2) GossipCodec.decode(bytes)).entries().getFirst();
-  }
-
   @Test
-  void noKeyIsMadeWhileAMemberHasAnOlderFormat() {
-    var older = with(3, 0).inFormat(Format.SECOND);
-
-    assertThat(next(true, with(1, 0), with(2, 0), older)).isEqualTo(new Step.Wait());
-    assertThat(KeySpread.of(with(1, 0), List.of(with(2, 0), older)).lacking()).containsExactly(older);
+  void theMemberWithTheLowestIdMakesTheKey() {
     assertThat(next(false, with(1, 0), with(2, 0))).isEqualTo(new Step.Make());
     assertThat(next(true, with(2, 0), with(1, 0))).isEqualTo(new Step.Wait());
   }
 
   @Test
-  void anEntryThatCameInAnOlderFormatDoesNotCountAsOneWithoutAKey() {
-    var other = member(2, 7, true, true)
-        .withAccess(new MemberAccess(new KeyState(7, true, true), 2_000_000_000, true, true, 9, "auto"));
+  void aMemberThatIsDownSinceAnUpgradeFromFormatTwoIsNotLockedOut() {
+    var stored = with(3, 0).inFormat(Format.SECOND);
 
-    assertThat(sent(other, Format.CURRENT)).isEqualTo(other);
-    assertThat(next(true, with(1, 0), sent(other, Format.SECOND))).isEqualTo(new Step.Wait());
+    assertThat(next(true, with(1, 7), with(2, 7), stored)).isEqualTo(new Step.Offer(List.of(stored)));
   }
 
   @Test

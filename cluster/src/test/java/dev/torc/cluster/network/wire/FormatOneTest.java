@@ -69,8 +69,16 @@ class FormatOneTest {
   }
 
   @Test
+  void theTableOfMembersIsSentInTheFormOfFormatFiveButInNoEarlierOne() {
+    var ofFormatSix = new StateRequest("c", Format.FIFTH);
+    assertThat(StateRequest.decode(ofFormatSix.encode())).isEqualTo(ofFormatSix);
+    assertThatThrownBy(() -> StateRequest.decode(new StateRequest("c", Format.FOURTH).encode()))
+        .hasMessage(Format.TOO_OLD);
+  }
+
+  @Test
   void anEntryKeepsItsMembersFormatOnItsWayThroughAnEarlierFormatButLosesTheNewFields() {
-    var passedOn = entry(GossipCodec.decode(GossipCodec.encode(new Ack2("c", List.of(MEMBER)), Format.SECOND)));
+    var passedOn = entry(GossipCodec.decode(GossipCodec.encode(new Ack2("c", List.of(MEMBER)), Format.SIXTH)));
     assertThat(passedOn.format()).isEqualTo(Format.CURRENT);
     assertThat(passedOn.isWhole()).isFalse();
     assertThat(passedOn.joinedWith(MEMBER)).isEqualTo(MEMBER);

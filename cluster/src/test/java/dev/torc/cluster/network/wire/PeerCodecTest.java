@@ -86,15 +86,13 @@ class PeerCodecTest {
   }
 
   @Test
-  void relayedWatermarksTravelAndANodeOfFormatFiveIsAskedOnlyForItsOwn() {
+  void relayedWatermarksTravel() {
     var ask = new PeerMessage.Perform(1, 2, 3, new BatchStep.AskWatermark(List.of(new NodeId(4))));
     var answer = new PeerMessage.Performed(1, 2, new BatchAnswer.Watermarks(new BatchAnswer.Watermark(5, List.of(), 0),
         Map.of(new NodeId(4), new BatchAnswer.Watermark(6, List.of(7L), 8))));
 
     assertThat(PeerCodec.decode(PeerCodec.encode(ask))).isEqualTo(ask);
     assertThat(PeerCodec.decode(PeerCodec.encode(answer))).isEqualTo(answer);
-    assertThat(PeerCodec.encode(ask, Format.FIFTH))
-        .isEqualTo(PeerCodec.encode(new PeerMessage.Perform(1, 2, 3, new BatchStep.AskWatermark()), Format.FIFTH));
   }
 
   @Test
@@ -134,14 +132,10 @@ class PeerCodecTest {
   }
 
   @Test
-  void aNodeOfFormatFiveIsNotToldTheTimeOfABatch() {
-    assertThat(PeerCodec.encode(mergedAfterBatch(7), Format.FIFTH))
-        .isEqualTo(PeerCodec.encode(mergedAfterBatch(0), Format.FIFTH));
-  }
-
-  private static PeerMessage mergedAfterBatch(long hlc) {
-    return new PeerMessage.Performed(1, 2,
-        new StoreAnswer.Merged(new StoreAnswer.Before(5, Dot.BATCHES, true, false, hlc)));
+  void theAnswerToAMergeCarriesTheTimeOfABatch() {
+    var merged = new PeerMessage.Performed(1, 2,
+        new StoreAnswer.Merged(new StoreAnswer.Before(5, Dot.BATCHES, true, false, 7)));
+    assertThat(PeerCodec.decode(PeerCodec.encode(merged, Format.SIXTH), Format.SIXTH)).isEqualTo(merged);
   }
 
   @Test

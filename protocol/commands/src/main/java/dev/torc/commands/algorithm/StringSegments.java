@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The head of a string that is stored in segments. The head and each stored segment are elements of the key. All
- * segments but the last one are full. From format 5 on, a segment of zeros is a <em>gap</em>, and is not stored.
+ * segments but the last one are full. A segment of zeros is a <em>gap</em>, and is not stored.
  *
  * <pre>
  * the empty name to length segmentBytes checksum (8) [gaps]
@@ -19,7 +19,7 @@ import java.util.Optional;
  *
  * @param checksum the exclusive or of the {@link #term}s of all segments. A read without a majority may find segments
  *   of different states
- * @param gaps their number. It tells them from segments that a replica lacks. Without any, the head is that of format 4
+ * @param gaps their number. It tells them from segments that a replica lacks. The head omits a 0
  */
 public record StringSegments(int length, int segmentBytes, long checksum, int gaps) {
   public static final Bytes HEAD = Bytes.EMPTY;

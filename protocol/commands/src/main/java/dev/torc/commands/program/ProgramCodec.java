@@ -24,8 +24,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
- * The bytes of requests and results. They are a part of format 3. A number is unsigned LEB128, and a text or a list
- * begins with its length. The reader refuses other bytes with an {@link IllegalArgumentException}.
+ * The bytes of requests and results. A number is unsigned LEB128, and a text or a list begins with its length. The
+ * reader refuses other bytes with an {@link IllegalArgumentException}.
  */
 final class ProgramCodec {
   private static final RespVersion[] VERSIONS = RespVersion.values();
@@ -37,7 +37,7 @@ final class ProgramCodec {
   private static final int TRANSACTION = 5;
   private static final int FIND = 6;
   private static final int PART = 7;
-  /** The flags of a result. Entries are from format 5 on, calls from format 6, and the rest from 7. */
+  /** The flags of a result. Those above {@link #HAS_CALLS} are from format 7 on. */
   private static final int TOO_LARGE = 1;
   private static final int HAS_ENTRIES = 2;
   private static final int HAS_CALLS = 4;

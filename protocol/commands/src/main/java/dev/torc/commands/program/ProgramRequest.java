@@ -16,7 +16,7 @@ import java.util.Map;
  * @param texts of scripts and libraries, by their SHA-1. Empty until an executor has lacked one
  * @param awaited keys for whose elements other clients wait
  * @param followed streams whose new entries the results carry
- * @param isMonitored whether the results carry the commands of scripts. From format 6 on
+ * @param isMonitored whether the results carry the commands of scripts
  */
 public record ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
     Map<String, Bytes> texts, List<KeyName> awaited, List<KeyName> followed, boolean isMonitored) {

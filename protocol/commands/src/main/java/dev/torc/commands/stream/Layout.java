@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The elements of a stream, sorted by their names. They are a part of format 3.
+ * The elements of a stream, sorted by their names.
  *
  * <pre>
  * name             value
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * 2 group consumer {@link Consumer}
  * 3 group id       {@link Pending}
  * 4                {@link Header}
- * 5 group consumer id   empty: the index of a consumer's pending entries, from format 4 on
+ * 5 group consumer id   empty: the index of a consumer's pending entries
  * 6                {@link Deduplication}; this and all further ones from format 7 on
  * 7 producer       {@link Producer}
  * 8 producer message      the id of its entry
@@ -114,9 +114,9 @@ final class Layout {
 
   /**
    * @param pending the number of its pending entries
-   * @param activeMillis when it last got entries. From format 4 on. Format 3 skips these bytes, and writes none
-   * @param isIndexed whether the index has all its pending entries. Format 3 keeps no index, and drops this mark with
-   *   each change of them. The mark returns when none is left
+   * @param activeMillis when it last got entries. A consumer that format 3 has stored lacks these bytes
+   * @param isIndexed whether the index has all its pending entries. A consumer that format 3 has stored lacks this
+   *   mark. The mark returns when none is left
    */
   record Consumer(Bytes name, long seenMillis, long pending, long activeMillis, boolean isIndexed) {
     static final long NEVER = -1;

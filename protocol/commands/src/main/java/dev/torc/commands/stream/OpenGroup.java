@@ -151,7 +151,7 @@ final class OpenGroup {
     return stream.list(Layout.pending(state.name(), first, last), isDescending).map(Layout.Pending::of);
   }
 
-  /** The index may also name entries that a node of format 3 has released, or has given to another consumer. */
+  /** The index may also name entries that were released, or given to another consumer, under format 3. */
   Stream<Layout.Pending> pendingOf(Bytes name, StreamId first, StreamId last) {
     var owner = consumer(name).filter(it -> it.pending() > 0);
     if (owner.isEmpty()) {

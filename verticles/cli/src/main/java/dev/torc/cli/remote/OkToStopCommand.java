@@ -53,9 +53,7 @@ public final class OkToStopCommand extends Subcommand {
       if (refused.getMessage().startsWith(NOT_NOW) || (waits && refused.getCause() instanceof IOException)) {
         return Optional.of(refused.getMessage().replace(NOT_NOW, ""));
       }
-      throw refused.getMessage().equals("syntax error")
-          ? new StartException("that node has an older release; ask an upgraded one with --host and --port", refused)
-          : refused;
+      throw refused;
     }
   }
 }

@@ -190,9 +190,7 @@ public final class Warnings {
 
   private static String awaited(List<Member> members) {
     var names = String.join(", ", members.stream().map(Member::name).sorted().toList());
-    return members.isEmpty()
-        ? ""
-        : members.getFirst().format() < KeySpread.FORMAT ? "; upgrade " + names : "; it waits for " + names;
+    return members.isEmpty() ? "" : "; it waits for " + names;
   }
 
   private static boolean isSoon(Instant end) {

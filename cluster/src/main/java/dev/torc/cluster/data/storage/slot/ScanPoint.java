@@ -21,7 +21,7 @@ public record ScanPoint(int slot, long position) implements Comparable<ScanPoint
   /** The last bits of a position, which a cursor does not hold. */
   private static final int LEFT_OUT_BITS = 21;
   private static final long LEFT_OUT = (1L << LEFT_OUT_BITS) - 1;
-  /** Cursors from nodes of format 1 hold a whole position below the slot, and no mark. */
+  /** A {@link #number} holds a whole position below the slot, and no mark. */
   private static final int UNMARKED_SLOT_SHIFT = 48;
 
   public static final ScanPoint START = new ScanPoint(0, 0);
@@ -42,8 +42,8 @@ public record ScanPoint(int slot, long position) implements Comparable<ScanPoint
   }
 
   /**
-   * Every number is a place, as in Redis. A number without the mark is read as a cursor from a node of format 1. A
-   * number after the last slot is the end.
+   * Every number is a place, as in Redis. A number without the mark is read as a {@link #number}. A number after the
+   * last slot is the end.
    */
   public static ScanPoint ofCursor(long cursor) {
     if (cursor >>> CURSOR_BITS == 0 && (cursor & (1L << MARK_BITS) - 1) == MARK) {

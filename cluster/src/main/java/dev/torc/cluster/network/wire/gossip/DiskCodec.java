@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The binary form of {@link KnownDisks}, in messages and on disk. It exists from format 5 on. */
+/** The binary form of {@link KnownDisks}, in messages and on disk. */
 public final class DiskCodec {
   private static final int MIN_MEMBER_BYTES = 9;
 

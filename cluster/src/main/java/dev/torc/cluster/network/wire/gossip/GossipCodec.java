@@ -67,7 +67,7 @@ public final class GossipCodec {
     return encode(message, Format.CURRENT);
   }
 
-  /** @param format the receiver's format; fields of later formats are left out */
+  /** @param format the receiver's, at least {@link Format#FIFTH}; fields of later formats are left out */
   public static byte[] encode(GossipMessage message, int format) {
     return sealed(write(new ByteWriter(256).inFormat(format).u8(format + VERSION_OF_FORMAT), message));
   }
@@ -78,8 +78,8 @@ public final class GossipCodec {
   }
 
   /**
-   * Whether the datagram is dropped for its format. Earlier formats are read for two purposes: the members on the disk
-   * may have them, and a node of format 6 uses format 5 in its first {@link Syn} to a seed.
+   * Whether the datagram is dropped for its format. A node of format 6 uses format 5 in its first {@link Syn} to a
+   * seed, so that message is not dropped.
    */
   public static boolean isTooOld(byte[] datagram, GossipMessage decoded) {
     return datagram[0] - VERSION_OF_FORMAT < Format.SIXTH
@@ -131,10 +131,8 @@ public final class GossipCodec {
 
   private static ByteWriter write(ByteWriter out, State state) {
     suspicions(entries(out.text(state.cluster()), state.entries()), state.suspicions());
-    out.optional(state.topology(), TopologyCodec::write);
-    if (out.format() >= 5) {
-      policies(out.optional(state.disks(), DiskCodec::write), state.policies());
-    }
+    out.optional(state.topology(), TopologyCodec::write).optional(state.disks(), DiskCodec::write);
+    policies(out, state.policies());
     return out.format() > Format.FIFTH ? out.optional(state.configured(), (it, to) -> policies(to, it)) : out;
   }
 
@@ -156,7 +154,11 @@ public final class GossipCodec {
     return in.all(PolicyCodec.MIN_ENTRY_BYTES, PolicyCodec::read);
   }
 
-  /** @throws MalformedException if {@link #encode} has not written these bytes */
+  /**
+   * Reads each format. The members on a disk may have any, and a node below format 6 is refused with the reason.
+   *
+   * @throws MalformedException if no release has written these bytes
+   */
   public static GossipMessage decode(byte[] datagram) {
     int length = datagram.length - SUM_BYTES;
     if (length < 0
@@ -274,28 +276,25 @@ public final class GossipCodec {
     out.u8(member.form()).u16(member.ports().cluster()).u16(member.ports().tls()).varint(room.usableBytes())
         .varint(room.daysLeft())
         .varint(room.busyPercent()).u8(member.service().ordinal());
-    if (out.format() >= 3) {
-      var access = member.access();
-      out.i64(access.key().digest()).bool(access.key().hasSecret()).bool(access.key().isClosed())
-          .varint(access.certificateEndSeconds())
-          .u8((access.isCutOff() ? CUT_OFF : 0) | (access.foundsAlone() && out.format() >= 5 ? FOUNDS_ALONE : 0));
-      if (out.format() > Format.FIFTH) {
-        out.i64(access.policies());
-      }
-      if (out.format() > Format.SIXTH) {
-        out.text(access.levels());
-      }
-    }
-    if (out.format() >= 4) {
-      var sentinel = member.ports().sentinel();
-      out.varint(sentinel.plain()).varint(sentinel.tls()).varint(sentinel.tlsMaster());
-      out.varint(room.batchBytes()).varint(member.load().fitness().bits()).u8(member.load().fitness().quarters());
-    }
-    if (out.format() >= 5) {
-      out.u8(member.load().fitness().remoteness());
-    }
-    if (out.format() >= 6) {
+    write(out, member.access());
+    var sentinel = member.ports().sentinel();
+    out.varint(sentinel.plain()).varint(sentinel.tls()).varint(sentinel.tlsMaster());
+    var fitness = member.load().fitness();
+    out.varint(room.batchBytes()).varint(fitness.bits()).u8(fitness.quarters()).u8(fitness.remoteness());
+    if (out.format() > Format.FIFTH) {
       member.load().databases().write(out);
+    }
+  }
+
+  private static void write(ByteWriter out, MemberAccess access) {
+    out.i64(access.key().digest()).bool(access.key().hasSecret()).bool(access.key().isClosed())
+        .varint(access.certificateEndSeconds())
+        .u8((access.isCutOff() ? CUT_OFF : 0) | (access.foundsAlone() ? FOUNDS_ALONE : 0));
+    if (out.format() > Format.FIFTH) {
+      out.i64(access.policies());
+    }
+    if (out.format() > Format.SIXTH) {
+      out.text(access.levels());
     }
   }
 
@@ -313,6 +312,7 @@ public final class GossipCodec {
         in.format() > Format.FIFTH ? in.i64() : 0, in.format() > Format.SIXTH ? in.text() : "");
   }
 
+  /** An entry that an earlier format has stored lacks the later fields. */
   private static Member member(ByteReader in) {
     MemberDigest digest = digest(in);
     String name = in.text();

@@ -22,7 +22,7 @@ import java.util.OptionalInt;
  * <pre>
  * entry = prefix stamp (8) node (8) attributes (1) [read level] [write level] [N (1)] [events]
  *         attributes: which ones follow, and the values of the flags
- *         events: from format 2 on, unless the policy is removed. "-" if the policy does not set them
+ *         events: unless the policy is removed. "-" if the policy does not set them
  * </pre>
  *
  * The version byte is 3 if a policy has the mode MERGE, and otherwise 2. A file of version 1 has no events and no
@@ -46,8 +46,8 @@ public final class PolicyCodec {
   public static byte[] encode(PolicyTable table) {
     boolean merges = table.said().stream()
         .anyMatch(entry -> entry.policy().orElseThrow().mode().equals(Optional.of(Mode.MERGE)));
-    int version = merges ? Policy.MERGE_FORMAT : Format.SECOND;
-    var out = new ByteWriter(64 * table.entries().size()).inFormat(version).u8(version).varint(table.entries().size());
+    int version = merges ? Format.THIRD : Format.SECOND;
+    var out = new ByteWriter(64 * table.entries().size()).u8(version).varint(table.entries().size());
     table.entries().forEach(entry -> write(out, entry));
     return out.toArray();
   }
@@ -56,7 +56,7 @@ public final class PolicyCodec {
   public static PolicyTable decode(byte[] bytes) {
     var in = new ByteReader(bytes);
     int version = in.u8();
-    if (version < Format.FIRST || version > Policy.MERGE_FORMAT) {
+    if (version < Format.FIRST || version > Format.THIRD) {
       throw new MalformedException("policies of version " + version);
     }
     in.inFormat(version);
@@ -87,7 +87,7 @@ public final class PolicyCodec {
     }
     var policy = entry.policy().get();
     out.u8(STANDS | conflict(policy.conflict())
-        | mode(policy.mode(), out)
+        | mode(policy.mode())
         | (policy.read().isPresent() ? READ : 0) | (policy.write().isPresent() ? WRITE : 0)
         | (policy.replicas().isPresent() ? REPLICAS : 0));
     policy.read().ifPresent(level -> out.text(level.toString()));
@@ -96,7 +96,7 @@ public final class PolicyCodec {
     out.text(policy.events().map(EventClasses::letters).orElse(NO_EVENTS));
   }
 
-  /** From format 2 on, LATEST without CONFLICT stands for a counter. */
+  /** LATEST without CONFLICT stands for a counter. */
   private static int conflict(Optional<Conflict> conflict) {
     return conflict.isEmpty() ? 0 : switch (conflict.get()) {
       case SIBLINGS -> CONFLICT;
@@ -111,17 +111,17 @@ public final class PolicyCodec {
         : flag(said, CONFLICT, LATEST).map(isLatest -> isLatest ? Conflict.LATEST : Conflict.SIBLINGS);
   }
 
-  /** From format 3 on, STRONG without MODE stands for MERGE. An earlier format merges in the normal mode. */
-  private static int mode(Optional<Mode> mode, ByteWriter out) {
+  /** STRONG without MODE stands for MERGE. */
+  private static int mode(Optional<Mode> mode) {
     return mode.isEmpty() ? 0 : switch (mode.get()) {
       case NORMAL -> MODE;
       case STRONG -> MODE | STRONG;
-      case MERGE -> out.format() >= Policy.MERGE_FORMAT ? STRONG : MODE;
+      case MERGE -> STRONG;
     };
   }
 
   private static Optional<Mode> mode(ByteReader in, int said) {
-    return (said & (MODE | STRONG)) == STRONG && in.format() >= Policy.MERGE_FORMAT
+    return (said & (MODE | STRONG)) == STRONG && in.format() >= Format.THIRD
         ? Optional.of(Mode.MERGE)
         : flag(said, MODE, STRONG).map(isStrong -> isStrong ? Mode.STRONG : Mode.NORMAL);
   }

@@ -10,7 +10,7 @@ import dev.torc.protocol.binary.MalformedException;
  * the connection is closed.
  *
  * @param cluster the cluster's name; a node of another cluster closes the connection without an answer
- * @param format the format of the answer
+ * @param format the format of the answer. A node of format 6 asks for format 5 until it knows the other node
  */
 public record StateRequest(String cluster, int format) {
   private static final int MAGIC = 0x544f5247;
@@ -33,7 +33,7 @@ public record StateRequest(String cluster, int format) {
     String cluster = in.text();
     int format = in.remaining() == 0 ? Format.FIRST : in.u16();
     in.end();
-    if (format < Format.SECOND) {
+    if (format < Format.FIFTH) {
       throw new MalformedException(Format.TOO_OLD);
     }
     return new StateRequest(cluster, format);

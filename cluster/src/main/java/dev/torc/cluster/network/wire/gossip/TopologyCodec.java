@@ -66,14 +66,14 @@ public final class TopologyCodec {
   private record Pair(Topology topology, byte[] bytes) {}
 
   private static final Memo MEMO = new Memo();
-  /** No later format has added a field. So a node can return to a release of this format with its disk. */
+  /** The first byte on disk. No later format has added a field, so a node that returns to format 6 reads it. */
   private static final int STORED_FORMAT = Format.SECOND;
 
   private TopologyCodec() {}
 
   /** For the disk. The bytes begin with their {@link Format}. */
   public static byte[] encode(Topology topology) {
-    return write(topology, new ByteWriter(4096).inFormat(STORED_FORMAT).u8(STORED_FORMAT)).toArray();
+    return write(topology, new ByteWriter(4096).u8(STORED_FORMAT)).toArray();
   }
 
   /** @throws MalformedException if {@link #encode(Topology)} has not written these bytes */
@@ -83,7 +83,7 @@ public final class TopologyCodec {
 
   /** For the disk. The bytes begin with their {@link Format}. */
   public static byte[] encode(AcceptorState votes) {
-    var out = new ByteWriter(64).inFormat(STORED_FORMAT).u8(STORED_FORMAT).i64(votes.seat()).i64(votes.epoch());
+    var out = new ByteWriter(64).u8(STORED_FORMAT).i64(votes.seat()).i64(votes.epoch());
     write(votes.promised(), out);
     return write(votes.accepted(), votes.value(), out).toArray();
   }
@@ -99,7 +99,7 @@ public final class TopologyCodec {
     if (format <= Format.FIRST || format > Format.CURRENT) {
       throw new MalformedException("a topology of format " + format + ", this node reads 2 to " + Format.CURRENT);
     }
-    T value = checked(() -> reading.apply(in.inFormat(format)));
+    T value = checked(() -> reading.apply(in));
     in.end();
     return value;
   }
@@ -158,7 +158,7 @@ public final class TopologyCodec {
   static ByteWriter write(Topology topology, ByteWriter out) {
     var latest = MEMO.latest;
     if (latest.topology != topology) {
-      latest = new Pair(topology, writeAll(topology, new ByteWriter(4096).inFormat(out.format())).toArray());
+      latest = new Pair(topology, writeAll(topology, new ByteWriter(4096)).toArray());
       MEMO.latest = latest;
     }
     return out.raw(latest.bytes, 0, latest.bytes.length);

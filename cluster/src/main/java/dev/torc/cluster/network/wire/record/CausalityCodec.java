@@ -13,7 +13,6 @@ import dev.torc.protocol.binary.MalformedException;
  */
 public final class CausalityCodec {
   private static final int LATEST_ONLY = 1;
-  /** From format 5 on. */
   private static final int HAS_TIME = 2;
 
   private CausalityCodec() {}

@@ -20,7 +20,7 @@ public final class ContextText {
     return SealedText.write(SealedText.Kind.CONTEXT, body, subject(key));
   }
 
-  /** In database 0 only the key's bytes, as in format 1. */
+  /** In database 0 only the key's bytes. Programs may hold contexts of that form for any time. */
   private static Bytes subject(Key key) {
     return key.database() == 0 ? key.bytes() : Bytes.of(new ByteWriter(8 + key.bytes().size()).put(key).toArray());
   }

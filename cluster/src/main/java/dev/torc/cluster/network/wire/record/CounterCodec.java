@@ -8,7 +8,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.OptionalLong;
 
 /**
- * The binary form of a counter, from format 2 on.
+ * The binary form of a counter.
  *
  * <pre>
  * counter = flags (1) [actor (8) hlc (8) of the start] [start] [ms when the expiry was set] count(tallies) tally…

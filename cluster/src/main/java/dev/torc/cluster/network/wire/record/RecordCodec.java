@@ -36,10 +36,9 @@ import java.util.List;
  *
  * sibling = flags (1) index of the actor in the vector [hlc (8)] [expiry ms] [state] [counter] [value, length first]
  *           [rank]
- *           flags: 1 tombstone, 2 has an expiry, 4 the hlc is not the vector's own, 8 (from format 2 on) the vector has
- *           no entry for the actor, which stands in place of its index, 16 (from format 2 on) has a state, 32 (from
- *           format 2 on) has a counter, 64 (from format 3 on) has a rank that is not its hlc, 128 (from format 5
- *           on; never in a stored record) has only the length of its value
+ *           flags: 1 tombstone, 2 has an expiry, 4 the hlc is not the vector's own, 8 the vector has no entry for the
+ *           actor, which stands in place of its index, 16 has a state, 32 has a counter, 64 has a rank that is not its
+ *           hlc, 128 (never in a stored record) has only the length of its value
  *
  * rank    = the hlc minus the rank, zigzag
  *
@@ -223,7 +222,7 @@ public final class RecordCodec {
     int index = version.indexOf(dot.actor());
     long below = dot.hlc() - sibling.rank();
     int flags = flags(sibling.content()) | (below != 0 ? HAS_RANK : 0)
-        | (Outlines.isOmitted(sibling) && out.format() > Format.FOURTH ? OMITTED : 0);
+        | (Outlines.isOmitted(sibling) && mayOmit(out.format()) ? OMITTED : 0);
     if (index < 0) {
       out.u8(flags | UNLISTED).i64(dot.actor()).i64(dot.hlc());
     } else if (version.hlcAt(index) != dot.hlc()) {
@@ -237,9 +236,14 @@ public final class RecordCodec {
     }
   }
 
+  /** Stored records name no format, and have all their values. Only messages and outlines omit some. */
+  private static boolean mayOmit(int format) {
+    return format != Format.FIRST;
+  }
+
   private static Sibling readSibling(VersionVector version, boolean hasChange, ByteReader in) {
     int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER | HAS_RANK
-        | (in.format() > Format.FOURTH ? OMITTED : 0));
+        | (mayOmit(in.format()) ? OMITTED : 0));
     var dot = (flags & UNLISTED) != 0 ? readUnlisted(flags, version, in) : readListed(flags, version, in);
     var content = readBody(flags, in);
     long zigzag = (flags & HAS_RANK) != 0 ? in.varint() : 0;

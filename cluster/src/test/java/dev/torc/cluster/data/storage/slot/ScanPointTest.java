@@ -45,7 +45,7 @@ class ScanPointTest {
   }
 
   @Test
-  void aCursorFromANodeOfFormat1GoesOnWhereItWas() {
+  void aCursorWithoutTheMarkHoldsAWholePosition() {
     var key = Key.of(Bytes.of("a"));
     long cursor = (long) key.slot() << 48 | key.position();
     assertThat(ScanPoint.ofCursor(cursor)).isEqualTo(new ScanPoint(key.slot(), key.position()));

@@ -44,20 +44,19 @@ public class GossipCodecTest {
   }
 
   @Test
-  void theRemotenessOfAMemberIsSentOnlyInFormatFive() {
-    var far = Member.founding(new NodeId(1), "n", 1, "h", 1, 2, "", "", 1)
-        .withLoad(NodeLoad.NONE.with(Fitness.FIT.withRemoteness(3)));
-    assertThat(Stream.of(Format.FOURTH, Format.CURRENT)
-        .map(format -> (Ack2) GossipCodec.decode(GossipCodec.encode(new Ack2("", List.of(far)), format)))
-        .map(read -> read.entries().getFirst().fitness().remoteness())).containsExactly(0, 3);
+  void anEntryCarriesTheRemotenessAndTheAccessOfItsMember() {
+    var access = new MemberAccess(new MemberAccess.KeyState(7, true, true), 2_000_000_000, true, true, 9, "auto");
+    var entry = new Ack2("", List.of(Member.founding(new NodeId(1), "n", 1, "h", 1, 2, "", "", 1)
+        .withLoad(NodeLoad.NONE.with(Fitness.FIT.withRemoteness(3))).withAccess(access)));
+    assertThat(GossipCodec.decode(GossipCodec.encode(entry))).isEqualTo(entry);
   }
 
   @Test
-  void aStateCarriesThePoliciesFromFormatFiveOn() {
+  void aStateCarriesThePolicies() {
     var state = new State("c", List.of(), List.of(), Optional.empty(), Optional.empty(),
         Stream.generate(new PolicyGenerator(1)::entry).limit(20).toList());
     assertThat(GossipCodec.decode(GossipCodec.encode(state))).isEqualTo(state);
-    assertThat(GossipCodec.decode(GossipCodec.encode(state, 4))).isEqualTo(new State("c", List.of(), List.of()));
+    assertThat(GossipCodec.decode(GossipCodec.encode(state, Format.FIFTH))).isEqualTo(state);
   }
 
   @Test

@@ -67,7 +67,7 @@ class TopologyCodecTest {
     var state = new GossipMessage.State("c", List.of(), List.of(), Optional.of(topology(1)), Optional.empty(),
         List.of());
     assertThat(GossipCodec.decode(GossipCodec.encode(state))).isEqualTo(state);
-    assertThat(GossipCodec.decode(GossipCodec.encode(state, Format.SECOND))).isEqualTo(state);
+    assertThat(GossipCodec.decode(GossipCodec.encode(state, Format.SIXTH))).isEqualTo(state);
   }
 
   @Test
