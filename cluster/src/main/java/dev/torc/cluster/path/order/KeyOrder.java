@@ -35,7 +35,8 @@ import java.util.Map;
  * <p>
  * So does a run of ordered commands. They start together and in their order, which the line of the connection keeps.
  * Plain commands that wait between two ordered ones join the run. Commands that keep only the {@link SlotOrder} are in
- * other lines than the rest, so they form runs of their own.
+ * other lines than the rest, so they form runs of their own. A command with an id is in no common line, so it waits
+ * like a command on any key.
  */
 public final class KeyOrder {
   private static final int LARGE_BYTES = 32 * 1024;
@@ -62,6 +63,11 @@ public final class KeyOrder {
 
     /** Whether it takes the line of its slot, if it is ordered. */
     default boolean isWithinSlot() { return false; }
+
+    /** Whether no line keeps its place, if it is ordered. */
+    default boolean runsAlone() {
+      return false;
+    }
   }
 
   /** The place of one command in the order. {@link #done} is called once its reply is known. */
@@ -84,7 +90,7 @@ public final class KeyOrder {
       this.waiting = waiting;
     }
 
-    private boolean isBarrier() { return access == Access.BARRIER && !isOrdered; }
+    private boolean isBarrier() { return isOrdered ? waiting.runsAlone() : access == Access.BARRIER; }
 
     public void done() {
       running--;
@@ -145,8 +151,8 @@ public final class KeyOrder {
     if (running == 0 || barrierRuns) {
       return running == 0 || (publishRun && entry.isPublish);
     }
-    return entry.access == Access.NONE || (!entry.isBarrier() && entry.isOrdered == orderedRun
-        && (!orderedRun || entry.waiting.isWithinSlot() == slotRun));
+    return !entry.isBarrier() && (entry.access == Access.NONE
+        || (entry.isOrdered == orderedRun && (!orderedRun || entry.waiting.isWithinSlot() == slotRun)));
   }
 
   /** The commands that wait behind the last ordered one become ordered, if all of them may. */

@@ -241,6 +241,11 @@ public final class SimConnection implements Caller {
     public boolean isWithinSlot() { return by.slot() != ConnectionTerms.ALL_SLOTS; }
 
     @Override
+    public boolean runsAlone() {
+      return by.requestId().isPresent();
+    }
+
+    @Override
     public void start(boolean asOrdered) {
       path = asOrdered ? path.inRun() : path;
       if (!Entrance.concerns(command, path)) {

@@ -69,7 +69,9 @@ final class CommandDocs {
       its data centre |
       | | `cluster`, `format`, `name` | the id and the format of the cluster, and the name of this node |
       | | `ordered` | 1 if this node orders Redis's commands on all keys, because no setting or policy names a level |
-      | | `version` | If the client names the present one, `nodes` and `slots` are left out |
+      | | `version` | If the client names the present one, `nodes` and `slots` are left out. After \
+      `KV.RING` with any version, `KV.ONCE` \
+      [keeps no order](../programs/transactions.md#how-do-i-repeat-a-command-safely) on this connection |
       | | `nodes` | An array of maps with `name`, `host`, `port`, `zone`, `data-center` and `state` (`up`, `starting`, \
       `stopping`, `suspect` or `down`). With TLS, `port` is one for TLS. After `KV.RING`, a connection sees all keys \
       and databases at any port |

@@ -95,6 +95,8 @@ final class CommandDispatch {
   private final List<Running> unstarted = new ArrayList<>(0);
   /** Whether the client has left during a pause of this node. */
   private boolean isDropped;
+  /** Whether the client sends independent requests, so that commands with an id need not keep their places. */
+  private boolean isShared;
   private boolean isClosed;
   private long closedNanos;
 
@@ -222,6 +224,7 @@ final class CommandDispatch {
       connection.end();
       return;
     }
+    isShared |= OnceRules.sharesConnection(sent, spec);
     // Rights, limits and figures are those of the command in KV.ONCE.
     var once = spec == OnceRules.SPEC && checks.parse(sent, spec) instanceof KvCommand.Once it ? it : null;
     var words = once == null ? sent : once.words();
@@ -403,6 +406,11 @@ final class CommandDispatch {
 
     @Override
     public boolean isWithinSlot() { return terms.slot() != ConnectionTerms.ALL_SLOTS; }
+
+    @Override
+    public boolean runsAlone() {
+      return terms.requestId().isPresent() && !isShared;
+    }
 
     /** The connection has just given this memory back, but EXEC holds the keys until its reply. */
     private void countWatched() {

@@ -20,6 +20,7 @@ import java.util.Optional;
 final class OnceRules {
   static final CommandSpec SPEC = CommandTable.find(Bytes.of("KV.ONCE"));
 
+  private static final CommandSpec RING = CommandTable.find(Bytes.of("KV.RING"));
   /** Replicas keep a reply until the deadline. */
   private static final long MOST_AHEAD_MILLIS = 60_000;
   private static final int OWN_WORDS = 4;
@@ -57,6 +58,14 @@ final class OnceRules {
           "ERR the command may wait beyond its deadline; allowed is a wait of up to " + leftMillis + " ms");
     }
     return command;
+  }
+
+  /**
+   * Each release of the Java client sends KV.RING with a version on the connections that its requests share, also if
+   * its user lacks the right.
+   */
+  static boolean sharesConnection(List<Bytes> words, CommandSpec spec) {
+    return spec == RING && words.size() == 2;
   }
 
   /** The command behind the id, the deadline and the attempt, even if these are malformed. */

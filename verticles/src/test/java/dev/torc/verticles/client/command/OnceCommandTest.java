@@ -8,6 +8,7 @@ import dev.torc.verticles.SharedNode;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -35,6 +36,23 @@ class OnceCommandTest extends SharedNode {
       assertThat(other.ask(once("a", 2, "INCR n"))).isEqualTo(":1");
     }
     assertThat(client.ask(once("a", 1, "INCRBY n 5"))).as("other words").isEqualTo(":7");
+  }
+
+  @Test
+  void aCommandWithAnIdKeepsItsPlaceInAPipeline() {
+    assertThat(client.askAll("INCR p", "INCR p", once("a", 1, "INCR p"), "GET p", once("b", 1, "INCR p"),
+        once("c", 1, "INCR p"), "INCR p", once("d", 1, "UNTIL " + deadline + " SET p 0"), "INCR p"))
+        .containsExactly(":1", ":2", ":3", "'3'", ":4", ":5", ":6", "+OK", ":1");
+    assertThat(client.askAll("SET p 1", once("e", 1, "KV.SET p 2 LEVEL STRONG"), "GET p")).endsWith("'2'");
+  }
+
+  @Test
+  void commandsWithIdsShareCommitsAfterAQuestionOfTheJavaClient() {
+    var writes = IntStream.range(0, 200).mapToObj(i -> once("id" + i, 1, "INCR shared")).toArray(String[]::new);
+    client.ask("KV.RING version");
+    long before = node.state().events().of(Effect.Event.BATCH_FAST);
+    assertThat(client.askAll(writes)).contains(":200");
+    assertThat(node.state().events().of(Effect.Event.BATCH_FAST) - before).isBetween(1L, 150L);
   }
 
   @Test
