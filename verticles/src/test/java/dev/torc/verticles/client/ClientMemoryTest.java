@@ -2,9 +2,13 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import dev.torc.verticles.SharedNode;
+import dev.torc.verticles.client.memory.CommandQueue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,6 +16,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,6 +130,30 @@ class ClientMemoryTest extends SharedNode {
     assertThat(client.ask("WATCH" + words(prefix + "b", 1_000))).contains(NEEDS_MORE, "watched keys");
     assertThat(client.ask("UNWATCH")).isEqualTo("+OK");
     node.assertNothingIsHeld();
+  }
+
+  @Test
+  void aTransactionDoesNotRunAfterAWatchThatHasFailed() {
+    var tooMany = "WATCH guarded" + words("k".repeat(900), 2_000);
+    assertThat(client.ask(tooMany)).contains(NEEDS_MORE, "watched keys");
+    assertThat(client.askAll("WATCH other", "MULTI", "SET guarded 1", "EXEC", "GET guarded"))
+        .endsWith("-EXECABORT Transaction discarded because of previous errors.", "nil");
+    assertThat(client.askAll("MULTI", "SET guarded 2", "EXEC")).endsWith("[+OK]");
+    assertThat(client.askAll(tooMany, "UNWATCH", "MULTI", "SET guarded 3", "EXEC")).endsWith("[+OK]");
+    node.assertNothingIsHeld();
+  }
+
+  @Test
+  void aWatchThatHasFailedMayBeRepeated() {
+    var queue = new CommandQueue(null);
+    var keys = List.of(Bytes.of("k"));
+    queue.onWatch(0, keys, true);
+    queue.onWatch(0, keys, true);
+    queue.onWatch(0, keys, false);
+    var parser = new CommandParser();
+    var run = Stream.of("MULTI", "EXEC").map(name -> List.of(Bytes.of(name)))
+        .map(words -> queue.next(words, parser.parse(words), true)).toList();
+    assertThat(run.getLast()).isInstanceOf(TransactionCommand.Exec.class);
   }
 
   @Test

@@ -235,6 +235,9 @@ final class CommandDispatch {
     var parsed = refusal == null ? checks.parse(words, spec) : refusal;
     var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
     if (excess != null) {
+      if (parsed instanceof TransactionCommand.Watch watch && !transaction.isOpen()) {
+        transaction.onWatch(session.terms.database(), watch.keys(), true);
+      }
       refusal = new Command.Refused(excess);
       parsed = refusal;
     }
@@ -617,6 +620,9 @@ final class CommandDispatch {
       try {
         hasLeftBlocked |= awaited == this && connection.hasHungUp()
             && (hasBlocked || CommandHandler.hasWaited(command, reply));
+        if (command instanceof TransactionCommand.Watch watch) {
+          transaction.onWatch(terms.database(), watch.keys(), reply instanceof RespValue.Error);
+        }
         release();
         if (SentinelRules.endsConnection(reply, connection)) {
           connection.reset();

@@ -9,6 +9,8 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Predicate;
 
 /** The commands of one connection between MULTI and EXEC. The replies are those of Redis. */
@@ -36,6 +38,9 @@ public final class CommandQueue {
   /** What the open transaction, or the last one, has charged. */
   private long chargedBytes;
   private boolean isAborted;
+  /** The WATCH commands that have failed since the last transaction, and the hash of the last one's keys. */
+  private int failedWatches;
+  private OptionalInt failedKeys = OptionalInt.empty();
 
   /** @param memory takes the commands. After EXEC, its owner gives back the {@link #chargedBytes} */
   public CommandQueue(Reservation memory) {
@@ -68,8 +73,13 @@ public final class CommandQueue {
         parsed = new ArrayList<>();
         bytes = 0;
         chargedBytes = 0;
-        isAborted = false;
+        isAborted = failedWatches > 0;
+        clearWatches();
         yield OK;
+      }
+      case TransactionCommand.Unwatch unwatch when commands == null -> {
+        clearWatches();
+        yield command;
       }
       case TransactionCommand.Exec exec when commands == null -> EXEC_ALONE;
       case TransactionCommand.Exec exec -> {
@@ -88,7 +98,30 @@ public final class CommandQueue {
     };
   }
 
+  /**
+   * A WATCH outside of a transaction has its reply. If it has failed, the next transaction would run unguarded. So EXEC
+   * refuses that transaction, unless the client has repeated the WATCH with success.
+   */
+  public void onWatch(int database, List<Bytes> keys, boolean hasFailed) {
+    if (hasFailed || failedWatches > 0) {
+      var hash = OptionalInt.of(Objects.hash(database, keys));
+      if (hasFailed && !hash.equals(failedKeys)) {
+        failedWatches++;
+        failedKeys = hash;
+      } else if (!hasFailed && hash.equals(failedKeys)) {
+        failedWatches--;
+        failedKeys = OptionalInt.empty();
+      }
+    }
+  }
+
+  private void clearWatches() {
+    failedWatches = 0;
+    failedKeys = OptionalInt.empty();
+  }
+
   private Command end(Command command) {
+    clearWatches();
     if (commands != null) {
       abort(command);
     }
