@@ -186,10 +186,9 @@ public final class ConsoleRoutes {
     }
   }
 
-  /** Of a long key only the beginning is known, which may match a pattern that the whole key does not match. */
   private Predicate<HotKey> hotKeysFor(HttpServerRequest request, User user) {
     boolean isTrusted = isTrusted(request);
-    return key -> isTrusted && (key.isCut() ? user.maySeeAll() : user.mayRead(key.name()));
+    return key -> isTrusted && key.isVisibleTo(user);
   }
 
   private void demand(HttpServerRequest request, User user, List<Bytes> command, String refusal) {

@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.meter;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.User;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -34,7 +35,12 @@ public final class HotKeys {
    * @param name in the database; of a long key, only the beginning
    * @param share of the requests, 0 … 1
    */
-  public record HotKey(int database, Bytes name, boolean isCut, double requestsPerSecond, double share) {}
+  public record HotKey(int database, Bytes name, boolean isCut, double requestsPerSecond, double share) {
+    /** The beginning of a long key may match a pattern that the whole key does not match. */
+    public boolean isVisibleTo(User user) {
+      return isCut ? user.maySeeAll() : user.mayRead(name);
+    }
+  }
 
   private record Name(int database, Bytes key, boolean isCut) {
     static Name of(int database, Bytes key) {

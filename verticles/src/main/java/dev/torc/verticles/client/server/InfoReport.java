@@ -14,6 +14,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.client.connection.AclLog;
+import dev.torc.verticles.client.meter.HotKeys.HotKey;
 import dev.torc.verticles.client.meter.ProcessFigures;
 import dev.torc.verticles.client.reply.ModuleReplies;
 import dev.torc.verticles.gossip.ClusterView;
@@ -27,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
@@ -58,7 +60,12 @@ public final class InfoReport {
   private EngineFigures engineFigures;
   private Map<Integer, Long> keysOfCluster;
 
+  /** A report that names no keys. */
   public InfoReport(NodeState node) {
+    this(node, key -> false);
+  }
+
+  InfoReport(NodeState node, Predicate<HotKey> isShown) {
     this.node = node;
     sections.put("server", this::server);
     sections.put("clients", this::clients);
@@ -76,7 +83,7 @@ public final class InfoReport {
     sections.put("torc", this::torc);
     sections.put("commandstats", this::commandStats);
     sections.put("latencystats", this::latencyStats);
-    sections.put("hotkeys", this::hotKeys);
+    sections.put("hotkeys", text -> hotKeys(text, isShown));
   }
 
   /**
@@ -286,9 +293,9 @@ public final class InfoReport {
   }
 
   /** The name comes last, because it may contain commas. */
-  private void hotKeys(StringBuilder text) {
+  private void hotKeys(StringBuilder text, Predicate<HotKey> isShown) {
     int number = 0;
-    for (var key : node.meters().hotKeys().hottest(SystemClock.steadyWallMillis())) {
+    for (var key : node.meters().hotKeys().hottest(SystemClock.steadyWallMillis()).stream().filter(isShown).toList()) {
       line(text, "hotkey" + number++, String.format(Locale.ROOT, "requests_per_second=%.0f,share=%.1f,db=%d,key=%s%s",
           key.requestsPerSecond(), key.share() * 100, key.database(), QuotedWord.of(key.name()),
           key.isCut() ? "..." : ""));

@@ -162,7 +162,8 @@ public final class ServerCommands {
     return switch (command) {
       case ServerCommand.Info wanted when wanted.sections().isEmpty() && connection.session().isReadyCheck() ->
         new InfoReport(node).withoutRole(connection.isStandalone());
-      case ServerCommand.Info wanted -> new InfoReport(node).reply(wanted.sections(), connection.isStandalone());
+      case ServerCommand.Info wanted -> new InfoReport(node, key -> key.isVisibleTo(by.identity().user()))
+          .reply(wanted.sections(), connection.isStandalone());
       case ServerCommand.Time time -> ServerCommand.Time.reply(NodeClock.of(vertx).wallMicros());
       case ServerCommand.LastSave save -> RespValue.integer(new InfoReport(node).savedAtSeconds());
       case ServerCommand.ConfigGet get -> settings.matching(get.patterns(), connection.isStandalone());

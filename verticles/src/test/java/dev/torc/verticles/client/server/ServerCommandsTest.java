@@ -128,6 +128,11 @@ class ServerCommandsTest extends SharedNode {
     assertThat(client.ask("INFO hotkeys")).containsPattern(
         "# Hotkeys\r\nhotkey0:requests_per_second=\\d+,share=\\d+\\.\\d,db=3,key=\"hot\\\\\"key\"\r\n");
     assertThat(client.ask("INFO")).doesNotContain("# Hotkeys");
+
+    client.askAll("ACL SETUSER figures on nopass +info +eval", "ACL SETUSER reader on nopass +info %R~hot*");
+    assertThat(client.askAll("AUTH reader any", "INFO hotkeys").getLast()).contains("hotkey0");
+    assertThat(client.askAll("AUTH figures any", "INFO all", "EVAL return(redis.call('INFO','hotkeys')) 0"))
+        .as("a user that may not read the key").noneMatch(it -> it.contains("hotkey0") || it.startsWith("-"));
   }
 
   /** It runs last, because INFO would name its keys as the hottest ones. */
