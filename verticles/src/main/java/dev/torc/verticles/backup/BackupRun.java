@@ -178,7 +178,8 @@ final class BackupRun {
   private void tidy(BackupArchive archive, boolean isComplete) {
     try {
       if (isComplete) {
-        archive.retain(host.cluster(), host.settings().keep(), host.wallMillis());
+        archive.retain(host.cluster(), host.settings().keep(), host.settings().schedule().everyMillis(),
+            host.wallMillis());
       }
       archive.sweep(isComplete ? 0 : RESUME_MILLIS);
     } catch (BackupException failed) {

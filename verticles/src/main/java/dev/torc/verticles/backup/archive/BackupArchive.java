@@ -345,18 +345,23 @@ public final class BackupArchive implements AutoCloseable {
 
   /**
    * Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. A backup that is
-   * {@link #misdated} stays too, and displaces no other. Nor does an extra one, because gaps may repeat.
+   * {@link #misdated} stays too, and displaces no other. Gaps may repeat, so an extra backup counts only if no backup
+   * has counted for a whole interval of the schedule.
    */
-  public void retain(String cluster, int count, long nowMillis) {
+  public void retain(String cluster, int count, long everyMillis, long nowMillis) {
     var own = list().stream().filter(it -> it.cluster().equals(cluster)).toList();
     var misdated = misdated(own, nowMillis);
-    int counted = 0;
-    for (var backup : own.stream().filter(it -> !it.isNamed() && !misdated.contains(it)).toList()) {
-      if (counted == count) {
-        target.delete(manifestOf(backup.name()));
-      } else if (!backup.name().endsWith(BackupManifest.EXTRA)) {
-        counted++;
+    var dated = own.stream().filter(it -> !it.isNamed() && !misdated.contains(it)).toList();
+    var counted = new ArrayList<BackupManifest>();
+    for (var backup : dated.reversed()) {
+      if (counted.isEmpty() || !backup.name().endsWith(BackupManifest.EXTRA)
+          || backup.takenMillis() - counted.getLast().takenMillis() >= everyMillis) {
+        counted.add(backup);
       }
+    }
+    if (counted.size() > count) {
+      dated.stream().skip(dated.indexOf(counted.get(counted.size() - count)) + 1L)
+          .forEach(it -> target.delete(manifestOf(it.name())));
     }
   }
 

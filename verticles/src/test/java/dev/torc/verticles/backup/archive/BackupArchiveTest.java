@@ -77,7 +77,7 @@ class BackupArchiveTest {
     backUp("old", "c", false);
     backUp("new", "c", false);
     var note = Files.createFile(root.resolve("pieces/" + NODE + "/note"));
-    archive.retain("c", 1, millis);
+    archive.retain("c", 1, 1, millis);
     assertThat(archive.sweep(0)).isTrue();
     assertThat(archive.list()).hasSize(3).containsAll(kept).allSatisfy(it -> archive.verify(it.copies().getFirst()));
     assertThat(archive.target().list("pieces/" + NODE + "/")).hasSize(3 * 2 + 1);
@@ -160,7 +160,7 @@ class BackupArchiveTest {
     backUp("old", "c", false);
     backUp("new", "c", false);
 
-    archive.retain("c", 1, millis);
+    archive.retain("c", 1, 1, millis);
 
     assertThat(archive.list()).map(BackupManifest::name).containsExactly("misdated", "new");
     assertThatThrownBy(() -> archive.named("latest")).hasMessageContaining("misdated is dated in the future");
@@ -178,7 +178,7 @@ class BackupArchiveTest {
     backUp("misdated", "c", false);
     wasUploaded("misdated", DAY_MILLIS);
 
-    archive.retain("c", 1, millis);
+    archive.retain("c", 1, 1, millis);
 
     assertThat(archive.list()).hasSize(2);
     assertThatThrownBy(() -> archive.named("latest")).hasMessageContaining("misdated is dated after its upload");

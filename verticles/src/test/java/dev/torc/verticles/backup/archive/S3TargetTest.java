@@ -116,7 +116,7 @@ class S3TargetTest {
         assertThat(archive.sweep(0)).as("no lease of a backup is left in force").isTrue();
       }
 
-      assertThatThrownBy(() -> archive.retain("c", 1, 1)).hasMessageContaining("403");
+      assertThatThrownBy(() -> archive.retain("c", 1, 1, 1)).hasMessageContaining("403");
       assertThat(archive.list()).hasSize(3);
     }
   }

@@ -151,9 +151,21 @@ class ChangeArchiveTest {
     var names = List.of("0-extra", "1", "2-extra", "3", "4-extra", "5-extra", "6-extra");
     names.forEach(name -> backUp(name, "c1", (1 + names.indexOf(name)) * HOUR, false));
 
-    backups.retain("c1", 2, 8 * HOUR);
+    backups.retain("c1", 2, 24 * HOUR, 8 * HOUR);
 
     assertThat(backups.list().reversed()).map(BackupManifest::name).isEqualTo(names.subList(1, names.size()));
+  }
+
+  @Test
+  void anExtraBackupCountsIfTheScheduledOneOfItsIntervalHasFailed() {
+    backUp("scheduled", "c1", HOUR, false);
+    for (int hour = 12; hour <= 120; hour += 12) {
+      backUp(hour + "-extra", "c1", (1 + hour) * HOUR, false);
+      backups.retain("c1", 2, 24 * HOUR, (2 + hour) * HOUR);
+    }
+
+    assertThat(backups.list().reversed()).map(BackupManifest::name)
+        .containsExactly("96-extra", "108-extra", "120-extra");
   }
 
   @Test
