@@ -37,7 +37,7 @@ public record PolicyEntry(Bytes prefix, Optional<Policy> policy, long hlc, NodeI
     return nodes != 0 ? nodes > 0 : text().compareTo(other.text()) > 0;
   }
 
-  /** Whether this is a removal that all nodes must have received by now. */
+  /** Whether this is a removal that has been kept long enough. */
   public boolean isForgotten(long wallMillis) {
     return policy.isEmpty() && Hlc.millis(hlc) < wallMillis - PolicyTable.REMOVED_KEPT_MILLIS;
   }

@@ -6,6 +6,7 @@ import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.command.option.Level;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -18,7 +19,7 @@ import java.util.stream.Stream;
  * <p>
  * Two tables are merged by keeping the later entry of each prefix. So the tables of all nodes become equal in whatever
  * order changes arrive. A removal is an entry as well, because another node's table would otherwise bring the policy
- * back. It is kept for {@link #REMOVED_KEPT_MILLIS}.
+ * back. It stays until it is {@link #REMOVED_KEPT_MILLIS} old and a new prefix needs its room.
  *
  * <p>
  * A table has at most {@link #MAX_ENTRIES}. A node refuses a change that would exceed this. If several nodes add
@@ -30,7 +31,6 @@ import java.util.stream.Stream;
  */
 public final class PolicyTable {
   public static final int MAX_ENTRIES = 1_000;
-  /** A node that was down for longer may bring a removed policy back. */
   public static final long REMOVED_KEPT_MILLIS = 7L * 24 * 3600 * 1000;
   public static final PolicyTable EMPTY = new PolicyTable(List.of());
 
@@ -90,7 +90,15 @@ public final class PolicyTable {
   }
 
   public PolicyTable merge(Collection<PolicyEntry> others) {
+    return merge(others, 0);
+  }
+
+  /** If there are too many entries, the oldest removals make room, as far as they have been kept long enough. */
+  public PolicyTable merge(Collection<PolicyEntry> others, long wallMillis) {
     var merged = united(others);
+    merged.values().stream().filter(entry -> entry.isForgotten(wallMillis))
+        .sorted(Comparator.comparingLong(PolicyEntry::hlc)).limit(Math.max(0, merged.size() - MAX_ENTRIES)).toList()
+        .forEach(entry -> merged.remove(entry.prefix()));
     while (merged.size() > MAX_ENTRIES) {
       merged.pollLastEntry();
     }

@@ -25,6 +25,7 @@ import dev.torc.cluster.membership.gossip.GossipEffect.Refused;
 import dev.torc.cluster.membership.gossip.GossipEffect.RingChanged;
 import dev.torc.cluster.membership.gossip.GossipEffect.SendGossip;
 import dev.torc.cluster.network.message.Fitness;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.GossipMessage;
 import dev.torc.cluster.network.message.GossipMessage.Ack;
 import dev.torc.cluster.network.message.GossipMessage.Ack2;
@@ -131,7 +132,7 @@ public final class Gossiper {
     this.composer = new Composer(config, table, changedEntries, detector, random);
     var others = seeds.stream().filter(seed -> !seed.equals(new Address(self.host(), self.peerPort()))).toList();
     this.targets = new Targets(config, others, table, detector, random);
-    this.policies = new PolicyGossip(config, self.id(), policies, random);
+    this.policies = new PolicyGossip(config, self.id(), policies, () -> Format.ofCluster(members()), random);
     this.clocks = new ClockWatch(config.maxClockSkewMillis(), pauses);
   }
 

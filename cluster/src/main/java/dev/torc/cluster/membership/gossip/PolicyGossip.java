@@ -8,6 +8,7 @@ import dev.torc.cluster.data.ring.NodeId;
 import dev.torc.cluster.data.time.HybridClock;
 import dev.torc.cluster.data.time.Moment;
 import dev.torc.cluster.membership.gossip.GossipEffect.PoliciesChanged;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.GossipMessage;
 import dev.torc.cluster.network.message.GossipMessage.Policies;
 import dev.torc.cluster.network.message.GossipMessage.Timed;
@@ -19,6 +20,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -29,7 +31,11 @@ import java.util.random.RandomGenerator;
  *
  * <p>
  * An entry with a time too far in the future is not taken, because it would override all changes until then. Other
- * nodes offer it again later. Removals are dropped after a week, and older ones are not taken from other nodes.
+ * nodes offer it again later. A removal stays while the table has room, because a node may be down for any time.
+ *
+ * <p>
+ * Format 6 drops removals after a week, and takes no older ones. Beside such a member, all nodes do the same, so that
+ * the digests become equal.
  */
 final class PolicyGossip {
   private static final int ROUND_PAGES = 3;
@@ -40,11 +46,14 @@ final class PolicyGossip {
   private final NodeId self;
   private final RandomGenerator random;
   private final HybridClock clock;
+  private final IntSupplier clusterFormat;
   private PolicyLayers layers;
   private PolicyLayers announced;
   private long confirmedUntilMillis = Long.MIN_VALUE;
 
-  PolicyGossip(GossipConfig config, NodeId self, PolicyLayers layers, RandomGenerator random) {
+  PolicyGossip(GossipConfig config, NodeId self, PolicyLayers layers, IntSupplier clusterFormat,
+      RandomGenerator random) {
+    this.clusterFormat = clusterFormat;
     this.config = config;
     this.self = self;
     this.layers = layers;
@@ -76,14 +85,14 @@ final class PolicyGossip {
 
   /** Makes the change of a client of this node. Returns false if there is no room for another prefix. */
   boolean change(Bytes prefix, Optional<Policy> policy, Moment now) {
-    if (!layers.changed().hasRoomFor(prefix)) {
+    if (!layers.changed().forget(now.wallMillis()).hasRoomFor(prefix)) {
       return false;
     }
     var said = layers.whole().at(prefix).orElse(Policy.NONE);
-    // A removal is dropped one day, and then the configured policy would apply again. An empty policy stays.
+    // A removal may be dropped one day, and then the configured policy would apply again. An empty policy stays.
     var gone = layers.configured().knows(prefix) ? Optional.of(Policy.NONE) : Optional.<Policy>empty();
     var entry = policy.isPresent() ? Optional.of(policy.get().over(said)) : gone;
-    take(List.of(new PolicyEntry(prefix, entry, clock.tick(now), self)));
+    take(List.of(new PolicyEntry(prefix, entry, clock.tick(now), self)), now);
     return true;
   }
 
@@ -107,17 +116,24 @@ final class PolicyGossip {
 
   /** Takes entries of another node. */
   void onEntries(List<PolicyEntry> entries, Moment now) {
-    take(entries.stream().filter(entry -> !entry.isForgotten(now.wallMillis()) && clock.fold(entry.hlc(), now))
-        .toList());
+    boolean keepsRemovals = keepsRemovals();
+    take(entries.stream()
+        .filter(entry -> (keepsRemovals || !entry.isForgotten(now.wallMillis())) && clock.fold(entry.hlc(), now))
+        .toList(), now);
   }
 
-  /** Drops removals that are old enough. */
   void dropExpired(Moment now) {
-    replace(layers.changed().forget(now.wallMillis()));
+    if (!keepsRemovals()) {
+      replace(layers.changed().forget(now.wallMillis()));
+    }
   }
 
-  private void take(List<PolicyEntry> entries) {
-    replace(layers.changed().merge(entries));
+  private boolean keepsRemovals() {
+    return clusterFormat.getAsInt() > Format.SIXTH;
+  }
+
+  private void take(List<PolicyEntry> entries, Moment now) {
+    replace(layers.changed().merge(entries, now.wallMillis()));
   }
 
   /** Keeps the same object if nothing has changed, because {@link #news} compares by identity. */

@@ -12,6 +12,7 @@ import dev.torc.cluster.data.time.Hlc;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.membership.gossip.GossipEffect.PoliciesChanged;
 import dev.torc.cluster.membership.gossip.GossipEffect.SendGossip;
+import dev.torc.cluster.network.message.Format;
 import dev.torc.cluster.network.message.GossipMessage.Policies;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
@@ -148,8 +149,52 @@ class PolicyGossipTest {
   }
 
   @Test
-  void aRemovalReachesAllNodesAndIsDroppedAfterAWeek() {
+  void aNodeThatWasDownForOverAWeekBringsNoRemovedPolicyBack() {
+    var net = GossipNet.formed(14, 2, 10_000);
+    var node = net.nodes.get(0);
+    set(node, CART, ONE);
+    var outdated = node.gossiper.policies().changed();
+    net.nodes.get(1).kill();
+    node.perform(node.gossiper.onPolicy(CART, Optional.empty(), node.moment()));
+    var removed = node.gossiper.policies().changed();
+    var later = node.moment().plus(PolicyTable.REMOVED_KEPT_MILLIS + 1_000);
+
+    node.gossiper.onTick(later);
+    node.gossiper.onPolicies(outdated.entries(), later);
+    assertThat(node.gossiper.policies().whole().at(CART)).isEmpty();
+
+    var returned = net.nodes.get(1);
+    returned.policiesOnDisk = new PolicyLayers(PolicyTable.EMPTY, outdated);
+    returned.start();
+    returned.gossiper.onPolicies(removed.entries(), returned.moment().plus(PolicyTable.REMOVED_KEPT_MILLIS + 1_000));
+    assertThat(returned.gossiper.policies().changed()).isEqualTo(removed);
+  }
+
+  @Test
+  void theOldestRemovalMakesRoomAfterAWeek() {
+    var node = GossipNet.formed(15, 1, 10_000).nodes.get(0);
+    for (int i = 0; i < PolicyTable.MAX_ENTRIES; i++) {
+      set(node, Bytes.of("p" + i), LATEST);
+    }
+    node.gossiper.onPolicy(Bytes.of("p9"), Optional.empty(), node.moment());
+    node.gossiper.onPolicy(Bytes.of("p1"), Optional.empty(), node.moment());
+    var before = node.gossiper.policies().changed();
+    assertThat(node.gossiper.onPolicy(CART, Optional.of(ONE), node.moment())).isEmpty();
+
+    var later = node.moment().plus(PolicyTable.REMOVED_KEPT_MILLIS + 1_000);
+    node.gossiper.onPolicy(CART, Optional.of(ONE), later);
+
+    assertThat(node.gossiper.onPolicies(before.entries(), later)).as("the table of a peer").isEmpty();
+    assertThat(node.gossiper.policies().changed().entries()).hasSize(PolicyTable.MAX_ENTRIES)
+        .map(it -> it.prefix().text()).contains("cart:", "p1").doesNotContain("p9");
+  }
+
+  @Test
+  void besideFormatSixARemovalReachesAllNodesAndIsDroppedAfterAWeek() {
     var net = GossipNet.formed(10, 3, 10_000);
+    net.nodes.get(0).format = Format.SIXTH;
+    net.nodes.get(0).start();
+    net.run(5_000);
     set(net.nodes.get(0), CART, LATEST);
     net.run(3_000);
     net.nodes.get(1).perform(net.nodes.get(1).gossiper.onPolicy(CART, Optional.empty(), net.nodes.get(1).moment()));
