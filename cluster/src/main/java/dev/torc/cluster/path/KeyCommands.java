@@ -125,7 +125,7 @@ public final class KeyCommands {
             entry.answer(ProgramReplies.of(result));
           }
         }, error -> {
-          if (!large.beginsParts(new LargeCommands.Call(call.words(), command, work, by, entry), error)) {
+          if (!large.onError(new LargeCommands.Call(call.words(), command, work, by, entry), error)) {
             onError(call, path, error, entry);
           }
         }));

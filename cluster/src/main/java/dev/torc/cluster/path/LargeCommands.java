@@ -12,6 +12,7 @@ import dev.torc.cluster.path.request.RequestId;
 import dev.torc.cluster.pubsub.notification.KeyEvent;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
+import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Trimming;
 import dev.torc.protocol.command.Command;
@@ -20,6 +21,7 @@ import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.function.Consumer;
@@ -32,8 +34,9 @@ import java.util.function.Consumer;
  * source, the command begins again and claims the source.
  *
  * <p>
- * Trims, HEXPIRE and the removal of a group run in parts, and are not atomic then: {@link TrimParts},
- * {@link FieldParts}. That happens beside a member of format 6, and if their one batch has lacked room or time.
+ * Trims, HEXPIRE and the removal of a group are refused if their one batch has lacked room or time. At a level below
+ * STRONG, they run in parts instead, and are not atomic: {@link TrimParts}, {@link FieldParts}. Beside a member of
+ * format 6, they do so at each level.
  */
 record LargeCommands(KeyRequests requests) {
   record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.LineEntry entry) {
@@ -44,6 +47,8 @@ record LargeCommands(KeyRequests requests) {
 
   /** Only writes without a majority can spoil a copy that has claimed its source. */
   private static final int MAX_COPIES = 4;
+  private static final Outcome NOT_REPEATED = new Outcome.Uncertain(
+      "the command is too large for one batch, so it is not repeated");
 
   /**
    * The parts of a command have no common id. So replicas first keep the answer that it is too large. Each later
@@ -52,7 +57,9 @@ record LargeCommands(KeyRequests requests) {
   void goOn(Call call, ProgramResult first) {
     var id = call.by.requestId();
     if (id.isPresent() && id.get().isRepeated()) {
-      call.entry.fail(new Outcome.Uncertain("the command is too large for one batch, so it is not repeated"));
+      call.entry.fail(NOT_REPEATED);
+    } else if (first.isTooLarge() && hasSmallerParts(call) && isStrong(call)) {
+      refuse(call, first.reply().text().strip().replaceFirst("^-ERR ", ""));
     } else if (id.isPresent() && first.isTooLarge() && id.get().keepAnyReply()) {
       sendWhole(call);
     } else {
@@ -61,14 +68,30 @@ record LargeCommands(KeyRequests requests) {
     }
   }
 
-  /** Returns whether the command begins again in small parts, because the disks or its time did not take all of it. */
-  boolean beginsParts(Call call, Outcome error) {
-    boolean begins = error instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.TOO_LARGE
-        && hasSmallerParts(call);
-    if (begins) {
-      sendWhole(call.asPart());
+  /** Returns false unless the command has parts, and the disks or its time did not take all of it. */
+  boolean onError(Call call, Outcome error) {
+    if (!(error instanceof Outcome.Refused(var reason, var detail) && reason == Outcome.Reason.TOO_LARGE
+        && hasSmallerParts(call))) {
+      return false;
     }
-    return begins;
+    if (!isStrong(call)) {
+      sendWhole(call.asPart());
+    } else if (call.by.requestId().filter(RequestId::isRepeated).isPresent()) {
+      call.entry.fail(NOT_REPEATED);
+    } else {
+      refuse(call, detail);
+    }
+    return true;
+  }
+
+  private boolean isStrong(Call call) {
+    var requirement = requests.requirement(call.command.keys().getFirst(), call.by);
+    return requirement.isAuto() || Level.STRONG.equals(requirement.write().level());
+  }
+
+  private static void refuse(Call call, String cause) {
+    call.entry.fail(new Outcome.Refused(Outcome.Reason.TOO_LARGE, cause + ". Change up to "
+        + CommandLimits.SMALL_PART_ELEMENTS + " elements at a time, or allow parts with KV.LEVEL WRITE QUORUM"));
   }
 
   private boolean hasSmallerParts(Call call) {

@@ -59,6 +59,7 @@ class SpilledCommandTest {
 
   private final Schedule test = new Schedule();
   private int[] nodes;
+  private Level level = Level.QUORUM;
   // What the read answers before and after the command, and its reply, if it is not spilled.
   private String before;
   private String reply;
@@ -201,9 +202,9 @@ class SpilledCommandTest {
         "LINDEX k -1")).containsExactly(":14", "+OK", "$1 4", "$2 11");
   }
 
-  /** Sends the line as a client does, whose node finishes a command in parts. */
+  /** Sends the line as a client does, whose node may finish a command in parts. */
   private String callInLine(String line) {
-    var replies = test.pipe(test.connect(nodes[0]).at(Level.STRONG), line);
+    var replies = test.pipe(test.connect(nodes[0]).at(level), line);
     for (int i = 0; i < 60_000 && replies.isEmpty(); i++) {
       test.pass(10);
     }
@@ -224,6 +225,38 @@ class SpilledCommandTest {
     assertThat(parts).hasSizeGreaterThan(1);
     assertThat(call(nodes[2], large.read)).isEqualTo(after);
     assertThat(test.cluster.spools().open()).isZero();
+  }
+
+  private void assertIsRefusedAtStrong(Large large, String line) {
+    level = Level.STRONG;
+    assertThat(callInLine(line)).startsWith("-ERR ").contains("up to 2000 elements at a time");
+    assertThat(call(nodes[2], large.read)).isEqualTo(before);
+    assertThat(test.cluster.spools().open()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void atStrongItIsRefusedIfTheReplicasHaveNoRoomForItsMerge(Large large) {
+    begin(3, large);
+    test.cluster.nodes().forEach(node -> node.disk().ledger().roomBytes = 1);
+    assertIsRefusedAtStrong(large, large.command);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BY_RANK", "HEXPIRE", "XADD"})
+  void atStrongItIsRefusedIfItsSpoolHasNoRoom(Large large) {
+    begin(3, large);
+    test.cluster.spools().areFull = true;
+    assertIsRefusedAtStrong(large, large.command);
+    assertIsRefusedAtStrong(large, once(large));
+  }
+
+  @Test
+  @Tag("system")
+  void atStrongItIsRefusedIfItsRunLeavesNoTimeBeforeTheDeadlineOfItsClient() {
+    begin(3, Large.BY_RANK);
+    test.cluster.delayRoundsAside(12_000);
+    assertIsRefusedAtStrong(Large.BY_RANK, once(Large.BY_RANK));
   }
 
   @ParameterizedTest
@@ -267,6 +300,7 @@ class SpilledCommandTest {
   void itRunsInPartsBesideAMemberOfFormatSix(Large large) {
     begin(3, large);
     test.cluster.useInterpreter(SimPrograms.besideFormatSix());
+    level = Level.STRONG;
     assertEndsInParts(large, large.command);
   }
 

@@ -17,7 +17,7 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
     SMALL
   }
 
-  private static final int SMALL_PART_ELEMENTS = 2_000;
+  public static final int SMALL_PART_ELEMENTS = 2_000;
   private static final long SMALL_PART_BYTES = 1 << 20;
   private static final int MIN_PURGED = 1_000;
   private static final long MAX_HELD_BYTES = 16 << 20;
