@@ -43,6 +43,9 @@ public interface KeyEvents {
   /** @param client the connection that knows the new values, or {@link #NO_CLIENT} */
   void onChanged(ChangedKeys keys, long client);
 
+  /** A write has ended without an outcome, and may be applied much later. */
+  default void onUncertain() {}
+
   /** A client of this node waits for elements of these keys from now on. */
   void onAwaited(List<Key> keys);
 

@@ -386,6 +386,9 @@ public final class KeyRequests {
 
   /** A client does not know the result of an uncertain write, nor that its read has removed an expired key. */
   private void invalidate(Request request, Outcome outcome, boolean usesAnyKey, ConnectionTerms by) {
+    if (outcome instanceof Outcome.Uncertain && !(request instanceof Request.Ordered it && it.onlyReads())) {
+      events.onUncertain();
+    }
     if (events.isTracked() && !(request instanceof Request.Read)) {
       boolean isKnown = !(outcome instanceof Outcome.Uncertain
           || request instanceof Request.Ordered it && it.onlyReads());

@@ -16,7 +16,7 @@ import java.util.function.BiConsumer;
  * <p>
  * A write may become visible after its report, when a client has cached the old value again. So a write that is not
  * known to be on a majority is reported a second time. Hints and repairs deliver writes much later. After them, the
- * feed reports everything.
+ * feed reports everything. So it does for the {@link LateCommits} of uncertain writes.
  */
 public final class ChangeFeed {
   static final long LEASE_MILLIS = 10_000;
@@ -29,6 +29,7 @@ public final class ChangeFeed {
 
   private final NodeId self;
   private final long settleMillis;
+  private final LateCommits lateCommits;
   private final TreeMap<NodeId, Subscriber> subscribers = new TreeMap<>();
   private final LinkedHashSet<Bytes> waiting = new LinkedHashSet<>();
   /** When each key is reported again, the earliest first. */
@@ -54,9 +55,11 @@ public final class ChangeFeed {
 
   /**
    * @param settleMillis after this time, a write has reached the replicas that get it directly
+   * @param lifeMillis after this time, no request commits any more
    * @param random tells the streams of this process from those of earlier ones
    */
-  public ChangeFeed(NodeId self, long settleMillis, long random) {
+  public ChangeFeed(NodeId self, long settleMillis, long lifeMillis, long random) {
+    this.lateCommits = new LateCommits(settleMillis, lifeMillis);
     this.self = self;
     this.settleMillis = settleMillis;
     this.lastStream = random;
@@ -88,6 +91,11 @@ public final class ChangeFeed {
     }
   }
 
+  /** A write through this node has ended without an outcome. */
+  public void onUncertain(long nowMillis) {
+    lateCommits.onDoubt(nowMillis);
+  }
+
   private void repeatAt(ChangedKeys keys, long dueMillis) {
     boolean isEverything = keys.isEverything();
     for (var name : keys.names()) {
@@ -117,6 +125,9 @@ public final class ChangeFeed {
     if (late != lateWrites) {
       lateWrites = late;
       everythingAt(nowMillis + ChangeWatch.DROP_EVERY_MILLIS);
+    }
+    if (lateCommits.onTick(nowMillis)) {
+      everythingAt(nowMillis);
     }
     var due = new ArrayList<Bytes>();
     while (!unsettled.isEmpty() && unsettled.firstEntry().getValue() <= nowMillis) {

@@ -11,7 +11,8 @@ import java.util.TreeMap;
  * <ul>
  * <li>A report that does not follow the one before it shows a loss, a restart, or a subscription that had ended.
  * <li>A silent peer may take writes. So the caches are dropped each second until it answers or is down.
- * <li>The last writes of a peer that is down may still be applied. So the last drop follows when they have settled.
+ * <li>The last writes of a peer that is down may still be applied. So these drops continue until the writes have
+ * settled. Those for {@link LateCommits} follow, also after a restart.
  * </ul>
  */
 public final class ChangeWatch {
@@ -22,6 +23,7 @@ public final class ChangeWatch {
 
   private final long settleMillis;
   private final long beganMillis;
+  private final LateCommits lateCommits;
   private final TreeMap<NodeId, Source> sources = new TreeMap<>();
   private long nextDropMillis = Long.MIN_VALUE;
 
@@ -38,8 +40,10 @@ public final class ChangeWatch {
   /**
    * @param peers the other members that are not down
    * @param settleMillis as for {@link ChangeFeed}
+   * @param lifeMillis the same
    */
-  public ChangeWatch(List<NodeId> peers, long settleMillis, long nowMillis) {
+  public ChangeWatch(List<NodeId> peers, long settleMillis, long lifeMillis, long nowMillis) {
+    this.lateCommits = new LateCommits(settleMillis, lifeMillis);
     this.settleMillis = settleMillis;
     this.beganMillis = nowMillis;
     peers.forEach(peer -> sources.put(peer, new Source(nowMillis)));
@@ -55,6 +59,9 @@ public final class ChangeWatch {
     var source = sources.computeIfAbsent(report.from(), unknown -> new Source(nowMillis));
     boolean follows = source.last != null && source.last.stream() == report.stream()
         && source.last.number() + 1 == report.number();
+    if (source.last != null && source.last.stream() != report.stream()) {
+      lateCommits.onDoubt(nowMillis);
+    }
     source.last = report;
     source.heardMillis = nowMillis;
     return follows ? report.keys() : ChangedKeys.EVERYTHING;
@@ -67,13 +74,18 @@ public final class ChangeWatch {
    */
   public ChangedKeys onTick(List<NodeId> peers, long nowMillis) {
     peers.forEach(peer -> sources.computeIfAbsent(peer, unknown -> new Source(nowMillis)));
+    if (lateCommits.onTick(nowMillis)) {
+      return ChangedKeys.EVERYTHING;
+    }
     if (nowMillis < nextDropMillis
         || sources.values().stream().allMatch(source -> nowMillis - source.heardMillis < SILENT_MILLIS)) {
       return ChangedKeys.NONE;
     }
     nextDropMillis = nowMillis + DROP_EVERY_MILLIS;
-    sources.entrySet().removeIf(source -> !peers.contains(source.getKey())
-        && nowMillis - source.getValue().heardMillis >= SILENT_MILLIS + settleMillis);
+    if (sources.entrySet().removeIf(source -> !peers.contains(source.getKey())
+        && nowMillis - source.getValue().heardMillis >= SILENT_MILLIS + settleMillis)) {
+      lateCommits.onDoubt(nowMillis);
+    }
     return ChangedKeys.EVERYTHING;
   }
 }

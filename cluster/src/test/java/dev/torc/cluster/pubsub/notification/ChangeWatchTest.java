@@ -19,11 +19,12 @@ class ChangeWatchTest {
   private static final NodeId READER = new NodeId(2);
   private static final List<NodeId> UP = List.of(WRITER);
   private static final long SETTLE_MILLIS = 3_000;
+  private static final long LIFE_MILLIS = 60_000;
   private static final long TICK_MILLIS = 250;
   private static final ChangedKeys A = settled("a");
 
-  private ChangeFeed feed = new ChangeFeed(WRITER, SETTLE_MILLIS, 100);
-  private final ChangeWatch watch = new ChangeWatch(UP, SETTLE_MILLIS, 0);
+  private ChangeFeed feed = new ChangeFeed(WRITER, SETTLE_MILLIS, LIFE_MILLIS, 100);
+  private final ChangeWatch watch = new ChangeWatch(UP, SETTLE_MILLIS, LIFE_MILLIS, 0);
 
   private static ChangedKeys settled(String name) {
     return new ChangedKeys(List.of(Bytes.of(name)), false, true);
@@ -74,7 +75,7 @@ class ChangeWatchTest {
   @Test
   void theReportOfAnotherStreamDoesNotFollowWhateverItsNumberIs() {
     renew(0);
-    feed = new ChangeFeed(WRITER, SETTLE_MILLIS, 200);
+    feed = new ChangeFeed(WRITER, SETTLE_MILLIS, LIFE_MILLIS, 200);
     feed.onSubscribed(READER, 100);
     assertThat(renew(250)).isEqualTo(ChangedKeys.EVERYTHING);
   }
@@ -91,13 +92,23 @@ class ChangeWatchTest {
   void aSilentPeerCausesADropEachSecondUntilItIsDown() {
     renew(0);
     assertThat(drops(UP, 0, 8_500)).containsExactly(3_000L, 4_000L, 5_000L, 6_000L, 7_000L, 8_000L);
-    assertThat(drops(List.of(), 8_750, 60_000)).containsExactly(9_000L);
+    assertThat(drops(List.of(), 8_750, 14_750)).containsExactly(9_000L);
   }
 
   @Test
-  void theLastDropForADeadPeerFollowsItsLastWrites() {
+  void theDropsForADeadPeerGetRarerAndEndAfterTheLifeOfItsRequests() {
     renew(0);
-    assertThat(drops(List.of(), 0, 60_000)).endsWith(ChangeWatch.SILENT_MILLIS + SETTLE_MILLIS);
+    assertThat(drops(List.of(), 0, 600_000)).containsExactly(3_000L, 4_000L, 5_000L, 6_000L, 12_000L, 24_000L, 48_000L,
+        6_000 + LIFE_MILLIS);
+  }
+
+  @Test
+  void theRequestsOfAPeerMayStillCommitAfterItsRestart() {
+    renew(0);
+    feed = new ChangeFeed(WRITER, SETTLE_MILLIS, LIFE_MILLIS, 200);
+    assertThat(LongStream.iterate(250, now -> now < 600_000, now -> now + TICK_MILLIS)
+        .filter(now -> renew(now).isEverything() || watch.onTick(UP, now).isEverything()))
+        .containsExactly(250L, 6_250L, 18_250L, 42_250L, 250 + LIFE_MILLIS);
   }
 
   @Test
@@ -107,6 +118,13 @@ class ChangeWatchTest {
     assertThat(feed.onTick(0, SETTLE_MILLIS - 1)).isEqualTo(ChangedKeys.NONE);
     assertThat(feed.onTick(0, SETTLE_MILLIS)).isEqualTo(A);
     assertThat(feed.onTick(0, 2 * SETTLE_MILLIS)).isEqualTo(ChangedKeys.NONE);
+  }
+
+  @Test
+  void anUncertainWriteInvalidatesEverythingUntilItsRequestCannotCommit() {
+    feed.onUncertain(0);
+    assertThat(LongStream.iterate(0, now -> now < 600_000, now -> now + TICK_MILLIS)
+        .filter(now -> feed.onTick(0, now).isEverything())).containsExactly(6_000L, 18_000L, 42_000L, LIFE_MILLIS);
   }
 
   @Test
@@ -139,18 +157,18 @@ class ChangeWatchTest {
 
   /** Each direction of the link fails for a while, single messages are lost, and the writer restarts. */
   private long longestStaleMillis(SplittableRandom random) {
-    var reader = new ChangeWatch(UP, SETTLE_MILLIS, 0);
+    var reader = new ChangeWatch(UP, SETTLE_MILLIS, LIFE_MILLIS, 0);
     var stale = new TreeMap<Bytes, Long>();
     Consumer<ChangedKeys> drop = keys -> stale.keySet()
         .removeIf(it -> keys.isEverything() || keys.names().contains(it));
     boolean asks = true;
     boolean answers = true;
     long longest = 0;
-    feed = new ChangeFeed(WRITER, SETTLE_MILLIS, random.nextLong());
+    feed = new ChangeFeed(WRITER, SETTLE_MILLIS, LIFE_MILLIS, random.nextLong());
     for (long now = 0; now < 200_000; now += TICK_MILLIS) {
       asks ^= random.nextInt(asks ? 150 : 50) == 0;
       answers ^= random.nextInt(answers ? 150 : 20) == 0;
-      feed = random.nextInt(100) == 0 ? new ChangeFeed(WRITER, SETTLE_MILLIS, random.nextLong()) : feed;
+      feed = random.nextInt(100) == 0 ? new ChangeFeed(WRITER, SETTLE_MILLIS, LIFE_MILLIS, random.nextLong()) : feed;
       var written = settled("key" + random.nextInt(1_000));
       stale.putIfAbsent(written.names().getFirst(), now);
       feed.onChanged(written, now);

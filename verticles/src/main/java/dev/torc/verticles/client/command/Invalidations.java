@@ -42,6 +42,7 @@ public final class Invalidations {
   private final SharedView shared;
   private final Trackers trackers;
   private final long settleMillis;
+  private final long lifeMillis;
   private final ChangeFeed feed;
   /** The clients that wait for the answers of the peers. */
   private final List<Runnable> opening = new ArrayList<>();
@@ -52,12 +53,17 @@ public final class Invalidations {
   private volatile Context loop;
   private volatile boolean isOn;
 
-  /** @param requestMillis the timeout of a request */
-  public Invalidations(SharedView shared, Trackers trackers, long requestMillis) {
+  /**
+   * @param requestMillis the timeout of a request
+   * @param longestMillis the time of the longest request
+   */
+  public Invalidations(SharedView shared, Trackers trackers, long requestMillis, long longestMillis) {
     this.shared = shared;
     this.trackers = trackers;
     this.settleMillis = requestMillis + RECOVERY_MILLIS;
-    this.feed = new ChangeFeed(shared.current().self().id(), settleMillis, ThreadLocalRandom.current().nextLong());
+    this.lifeMillis = longestMillis + settleMillis;
+    this.feed = new ChangeFeed(shared.current().self().id(), settleMillis, lifeMillis,
+        ThreadLocalRandom.current().nextLong());
   }
 
   /** @param lateWrites how many writes this node has delivered by hints and repairs */
@@ -97,7 +103,7 @@ public final class Invalidations {
   private synchronized void open(Runnable then) {
     usedMillis = nowMillis();
     if (watch == null) {
-      watch = new ChangeWatch(peers(), settleMillis, usedMillis);
+      watch = new ChangeWatch(peers(), settleMillis, lifeMillis, usedMillis);
       isOn = true;
       subscribe();
     }
@@ -146,6 +152,11 @@ public final class Invalidations {
       trackers.onChanged(keys, client);
       report(keys);
     }
+  }
+
+  /** Also while no client caches, because one may begin before the write is applied. */
+  public synchronized void onUncertain() {
+    feed.onUncertain(nowMillis());
   }
 
   /** The changes of one turn of the event loop share a report. */

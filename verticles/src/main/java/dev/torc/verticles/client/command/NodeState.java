@@ -43,7 +43,7 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
             engine.changes(), engine::now, meters::processed,
             (peer, order) -> clients.polls().askOne(peer, PeerMessage.Subject.BACKUP, order, shared)));
     var notifications = new Notifications(shared, clients, new Arrivals(shared, clients.blocked()),
-        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()),
+        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis(), config.maxRequestMillis()),
         new BroadcastShell(shared, clients,
             new Broadcast.Limits(config.request().timeoutMillis(), 2 * memory.commands().limitBytes(),
                 config.gossip().downAfterMillis())),

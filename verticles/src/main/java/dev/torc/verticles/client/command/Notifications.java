@@ -100,6 +100,11 @@ public final class Notifications implements KeyEvents {
     invalidations.onChanged(keys, client);
   }
 
+  @Override
+  public void onUncertain() {
+    invalidations.onUncertain();
+  }
+
   /** Whether the store has to report the strings that expire. */
   public boolean wantsExpired() {
     return invalidations.isOn() || classes().sends(KeyEvent.Kind.EXPIRED.letter());
