@@ -147,6 +147,15 @@ final class ClientRing {
   }
 
   /**
+   * What the server at the node's address must prove before it gets the password. A certificate proves enough, and the
+   * user vouches for a seed. From any thread.
+   */
+  RingIdentity expectedAt(KnownNode node) {
+    var options = cluster.options();
+    return isSeed(node) || options.tls != null || options.password.isEmpty() ? RingIdentity.UNKNOWN : identity;
+  }
+
+  /**
    * Takes the first answer on a new connection, and fails if the connection must not be used. A seed may lead to any
    * node, and it need not show the ring. It may lead to a new cluster only if no other node is connected.
    */

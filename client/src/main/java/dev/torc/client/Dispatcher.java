@@ -285,15 +285,17 @@ final class Dispatcher implements KnownNode.Owner {
 
   @Override
   public Future<NodeSocket> connect(KnownNode node, Lane lane, long timeoutMillis) {
-    return NodeSocket.open(context, client, node.host, cluster, timeoutMillis).compose(socket -> {
-      long timer = context.setTimer(timeoutMillis,
-          fired -> socket.close(new IOException("KV.RING got no answer in " + timeoutMillis + " ms")));
-      long askedNanos = System.nanoTime();
-      return socket.ask(ring.question())
-          .compose(answer -> hasEnded ? Future.<Void>succeededFuture() : ring.onFirstAnswer(node, answer, askedNanos))
-          .compose(checked -> lane == Lane.TRACKED ? cache.track(socket) : Future.succeededFuture())
-          .onComplete(ended -> context.owner().cancelTimer(timer)).onFailure(socket::close).map(socket);
-    });
+    return NodeSocket.open(context, client, node.host, cluster, ring.expectedAt(node), timeoutMillis)
+        .compose(socket -> {
+          long timer = context.setTimer(timeoutMillis,
+              fired -> socket.close(new IOException("KV.RING got no answer in " + timeoutMillis + " ms")));
+          long askedNanos = System.nanoTime();
+          return socket.ask(ring.question())
+              .compose(
+                  answer -> hasEnded ? Future.<Void>succeededFuture() : ring.onFirstAnswer(node, answer, askedNanos))
+              .compose(checked -> lane == Lane.TRACKED ? cache.track(socket) : Future.succeededFuture())
+              .onComplete(ended -> context.owner().cancelTimer(timer)).onFailure(socket::close).map(socket);
+        });
   }
 
   /** A connection for the caller alone, to a node that answers. From any thread. */
@@ -307,10 +309,12 @@ final class Dispatcher implements KnownNode.Owner {
     });
   }
 
+  /** After KV.RING with a version, the node would not keep the order of KV.ONCE. */
   private Future<TorcConnection> connectAlone(KnownNode node) {
-    return TorcConnection.open(context.owner(), node.host, cluster).compose(connection -> ring.isSeed(node)
+    var opened = TorcConnection.open(context.owner(), node.host, cluster, ring.expectedAt(node));
+    return opened.compose(connection -> ring.isSeed(node)
         ? Future.succeededFuture(connection)
-        : connection.send("KV.RING", (Object) ring.question()[1]).compose(answer -> ring.check(node, answer))
+        : connection.send("KV.RING").compose(answer -> ring.check(node, answer))
             .map(connection).recover(failure -> connection.close().transform(ended -> Future
                 .failedFuture(new TorcException.Unavailable(node.host + ": " + failure.getMessage(), failure)))));
   }

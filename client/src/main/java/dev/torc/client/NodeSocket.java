@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * One connection to a node. The commands of one turn of the event loop share a write, and each reply goes to the
@@ -85,9 +86,11 @@ final class NodeSocket {
   /**
    * Connects to the first address of the host that answers, logs in and selects the database. A refusal of the node
    * fails it with a rejection.
+   *
+   * @param expected what the server must prove before the login
    */
   static Future<NodeSocket> open(ContextInternal context, NetClient client, ClusterAddress.Host host,
-      ClusterAddress cluster, long timeoutMillis) {
+      ClusterAddress cluster, RingIdentity expected, long timeoutMillis) {
     var tried = new HashSet<InetAddress>();
     BiFunction<List<InetAddress>, Throwable, Future<NodeSocket>> inTurn = (addresses, earlier) -> {
       long eachMillis = Math.max(timeoutMillis / Math.max(1, addresses.size()),
@@ -99,7 +102,8 @@ final class NodeSocket {
         opened = opened
             .recover(failure -> (failure instanceof TorcException.Rejected it && it.isFinal()) || !tried.add(address)
                 ? Future.failedFuture(failure)
-                : openAt(context, client, target, cluster, eachMillis));
+                : openAt(context, client, target, cluster, eachMillis,
+                    socket -> expected.demandProof(socket, host)));
       }
       return opened;
     };
@@ -112,7 +116,7 @@ final class NodeSocket {
   }
 
   private static Future<NodeSocket> openAt(ContextInternal context, NetClient client, ConnectOptions target,
-      ClusterAddress cluster, long timeoutMillis) {
+      ClusterAddress cluster, long timeoutMillis, Function<NodeSocket, Future<Void>> beforeLogin) {
     var options = cluster.options();
     if (options.tls != null) {
       var tls = options.tls.copy();
@@ -127,7 +131,8 @@ final class NodeSocket {
           ? TorcCommand.words("HELLO", 3, "SETNAME", options.name)
           : TorcCommand.words("HELLO", 3, "AUTH", options.user.isEmpty() ? "default" : options.user, options.password,
               "SETNAME", options.name);
-      return opened.demand(hello).compose(greeted -> opened.select(cluster.database()))
+      return beforeLogin.apply(opened).compose(proved -> opened.demand(hello))
+          .compose(greeted -> opened.select(cluster.database()))
           .onComplete(ended -> context.owner().cancelTimer(timer)).onFailure(opened::close).map(opened);
     });
   }

@@ -40,15 +40,16 @@ public final class TorcConnection {
    */
   public static Future<TorcConnection> open(Vertx vertx, String address, TorcOptions options) {
     var cluster = ClusterAddress.parse(address, options);
-    return open(vertx, cluster.seeds().getFirst(), cluster);
+    return open(vertx, cluster.seeds().getFirst(), cluster, RingIdentity.UNKNOWN);
   }
 
-  static Future<TorcConnection> open(Vertx vertx, ClusterAddress.Host host, ClusterAddress cluster) {
+  static Future<TorcConnection> open(Vertx vertx, ClusterAddress.Host host, ClusterAddress cluster,
+      RingIdentity expected) {
     var context = NodeSocket.loopOf(vertx);
     var client = vertx.createNetClient(new NetClientOptions().setTcpKeepAlive(true));
     var result = NodeSocket.<NodeSocket>promise();
     context.runOnContext(nothing -> NodeSocket
-        .open(context, client, host, cluster, cluster.options().timeout.toMillis())
+        .open(context, client, host, cluster, expected, cluster.options().timeout.toMillis())
         .onComplete((socket, failure) -> result.complete(socket,
             failure == null || failure instanceof TorcException
                 ? failure

@@ -93,6 +93,29 @@ class DispatcherTest {
   }
 
   @Test
+  void anotherServerAtAnAnnouncedAddressGetsNoPassword() throws InterruptedException {
+    first.ring = second.asOnlyNode("ours", "n0").replace("%8\r\n+format\r\n:6",
+        "%9\r\n+ordered\r\n:0\r\n+format\r\n:7");
+    for (var stranger : List.of("-ERR unknown command", "-NOAUTH no", "+OK", "*0")) {
+      second.proof = stranger;
+      second.usual.clear();
+      var client = clientOfOne(PATIENT.withUser("shop", "secret"));
+      while (second.usual.isEmpty()) {
+        assertThat(receiverOfAWrite(client)).as(stranger).isEqualTo(first);
+      }
+      client.close().await();
+      assertThat(second.usual).noneMatch(words -> words.contains("secret"));
+    }
+  }
+
+  @Test
+  void aNodeOfFormatSixNeedsNoProof() throws InterruptedException {
+    first.ring = second.asOnlyNode("ours", "n0");
+    second.ring = second.asOnlyNode("ours", "n1");
+    writeUntilItReaches(second, clientOfOne(PATIENT.withUser("shop", "secret")));
+  }
+
+  @Test
   void theExpectedNodeIsUsed() throws InterruptedException {
     first.ring = second.asOnlyNode("ours", "n0");
     second.ring = second.asOnlyNode("ours", "n1");

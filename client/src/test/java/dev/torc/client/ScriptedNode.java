@@ -23,6 +23,9 @@ final class ScriptedNode {
 
   private final NetServer server;
   private final List<NetSocket> sockets = new CopyOnWriteArrayList<>();
+  /** The commands that it has answered by itself. */
+  final List<List<String>> usual = new CopyOnWriteArrayList<>();
+  volatile String proof = "-ERR unknown command";
   /** Like a process that is suspended. */
   volatile boolean isSilent;
   volatile String ring = ("%4 +format :6 +cluster +ours +data-center +default +time :" + CLOCK_MILLIS).replace(" ",
@@ -33,11 +36,12 @@ final class ScriptedNode {
       sockets.add(socket);
       var parser = new ReplyParser(command -> {
         var received = new Received(this, command.asList().stream().map(TorcReply::asText).toList(), socket);
-        var usual = usualReply(received.words);
-        if (usual.isEmpty()) {
+        var reply = usualReply(received.words);
+        if (reply.isEmpty()) {
           onCommand.accept(received);
         } else if (!isSilent) {
-          received.answer(usual.get());
+          usual.add(received.words);
+          received.answer(reply.get());
         }
       }, push -> {});
       socket.exceptionHandler(closed -> {}).handler(data -> {
@@ -55,6 +59,7 @@ final class ScriptedNode {
     return Optional.ofNullable(switch (words.getFirst()) {
       case "HELLO", "PING", "CLIENT" -> "+OK";
       case "KV.RING" -> ring;
+      case "KV.PROOF" -> proof;
       case "COMMAND" -> "*1\r\n*10\r\n+incr\r\n:2\r\n*1\r\n+write\r\n:1\r\n:1\r\n:1\r\n*0\r\n*0\r\n*0\r\n*0";
       default -> null;
     });

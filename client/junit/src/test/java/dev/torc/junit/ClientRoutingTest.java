@@ -8,6 +8,7 @@ import dev.torc.client.TorcException;
 import dev.torc.client.TorcKeys;
 import dev.torc.client.TorcReply;
 import io.vertx.core.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,18 @@ class ClientRoutingTest {
     for (var name : names) {
       Waiting.until(() -> reachesOnly(keys, name, replicaOf(torc, name)));
     }
+  }
+
+  @Test
+  void aClientWithAPasswordUsesTheNodesThatProveTheirAddresses() {
+    cluster.client().send("ACL", "SETUSER", "shop", "on", ">secret", "~*", "+get", "+kv.ring", "+ping").await();
+    var torc = TorcClient.create(cluster.vertx(), cluster.node(1).address(),
+        Waiting.PATIENT.withUser("shop", "secret"));
+    var number = new AtomicInteger();
+    Waiting.until(() -> torc.keys(Codec.text()).value("key" + number.incrementAndGet()).await().isEmpty()
+        && Waiting.calls(cluster, 2, "get") > 0);
+    assertThat(Waiting.calls(cluster, 2, "kv.proof")).isPositive();
+    assertThat(torc.connect().await().send("GET", "absent").await().isNil()).isTrue();
   }
 
   /** A slow council may decide after the reply. The same command may then be sent again. */

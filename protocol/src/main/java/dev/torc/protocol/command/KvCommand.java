@@ -132,6 +132,9 @@ public sealed interface KvCommand extends Command {
    */
   record ShowRing(Bytes version) implements KvCommand {}
 
+  /** KV.PROOF: shows a client, before its login, that this address belongs to a node of its cluster. */
+  record Proof(Bytes nonce) implements KvCommand {}
+
   /** What KV.TOPOLOGY does. */
   enum TopologyVerb {
     /** Shows the epoch, the members, and the changes in progress. */

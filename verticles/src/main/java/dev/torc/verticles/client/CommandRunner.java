@@ -204,6 +204,7 @@ public final class CommandRunner implements CommandHandler {
         connection.session().seeWholeCluster();
         reply.accept(ring.reply(request.version(), connection.localEnd()));
       }
+      case KvCommand.Proof request -> reply.accept(ring.proof(request.nonce(), connection.localEnd()));
       case KvCommand.Topology request -> topology.run(request, reply);
       case KvCommand.Backup request -> backups.run(request, by.identity().user(), reply);
       case KvCommand.PolicyGet request -> reply.accept(policies.get(request));

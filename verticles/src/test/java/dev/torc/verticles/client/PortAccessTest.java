@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PortAccessTest {
   /** More than the least number of each command. */
   private static final int MAX_WORDS = 12;
-  private static final List<String> LOGIN = List.of("auth", "hello", "quit", "reset");
+  private static final List<String> LOGIN = List.of("auth", "hello", "quit", "reset", "kv.proof");
   /** As in Redis, these errors come before the check of the user. They depend only on the table of commands. */
   private static final String MALFORMED = "-ERR (wrong number of arguments|unknown command|unknown subcommand).*";
   private static final String LIMIT = "-ERR (an argument of|the arguments of|\\d+ arguments in) .*; allowed: \\d+";
@@ -118,7 +118,8 @@ class PortAccessTest {
           if (LOGIN.contains(spec.name()) && !spec.name().equals("quit")) {
             forms(spec).forEach(line -> {
               client.sendRaw(line + "\r\n");
-              assertThat(client.read()).as(line).matches("-.*|\\+RESET");
+              assertThat(client.read()).as(line)
+                  .matches(line.equals("kv.proof 1") ? "-.*|'[0-9a-f]{64}'" : "-.*|\\+RESET");
             });
           }
         }

@@ -56,6 +56,9 @@ final class KvSpecs {
     group.row("KV.RING [version]", -1, "noscript loading stale @connection tip:nondeterministic_output", KeyRange.NONE,
         SINCE, "O(N) where N is the number of slot ranges.", "Returns the nodes, and the replicas of each slot.",
         KvParsing::ring);
+    group.row("KV.PROOF nonce", 2, CONNECTION + " no_auth", KeyRange.NONE, "0.7.0", "O(1)",
+        "Proves to a client, before its login, that the node belongs to its cluster.",
+        words -> new KvCommand.Proof(words.get(1)));
   }
 
   private static void backup(CommandGroup backup) {

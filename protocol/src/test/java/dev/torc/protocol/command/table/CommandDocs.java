@@ -77,6 +77,8 @@ final class CommandDocs {
       and databases at any port |
       | | `slots` | An array for each range: its first slot, its last slot, the node that executes its ordered \
       commands, and its replicas. A node is its index in `nodes` |
+      | `KV.PROOF` | | The HMAC-SHA256 of `host port nonce`, in hexadecimal. Its key is the text of `cluster` in \
+      `KV.RING`. Host and port are those that the node announces for clients without TLS |
       | `KV.LEVEL` | `read`, `write` | the connection's levels; OK if it sets one |
       """;
 

@@ -14,15 +14,22 @@ import dev.torc.protocol.resp.RespMap;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.gossip.ClusterView;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /** KV.RING: all that a client needs to send each request to a replica. There is one for each event loop. */
 public final class RingReplies {
+  private static final String HMAC = "HmacSHA256";
+  private static final RespValue NOT_FORMED = ErrorCode.LOADING.error("the cluster has not formed");
+
   private final Supplier<ClusterView> view;
   private final LongSupplier wallMillis;
   private final Requirements requirements;
@@ -45,13 +52,13 @@ public final class RingReplies {
   public RespValue reply(Bytes known, LocalEnd end) {
     var current = view.get();
     if (!current.isFormed()) {
-      return ErrorCode.LOADING.error("the cluster has not formed");
+      return NOT_FORMED;
     }
     if (current != nodesView || !end.equals(nodesEnd)) {
       describeNodes(current, end);
     }
     var fields = new RespMap().put("time", wallMillis.getAsLong()).put("data-center", current.self().dataCenter())
-        .put("version", RespValue.bulk(version)).put("cluster", Long.toHexString(current.ring().cluster()))
+        .put("version", RespValue.bulk(version)).put("cluster", clusterId(current))
         .put("name", current.self().name()).put("format", current.format())
         .put("ordered", requirements.isAutoForAllKeys() ? 1 : 0);
     if (!known.equals(version)) {
@@ -59,6 +66,30 @@ public final class RingReplies {
       fields.put("nodes", nodes).put("slots", slots);
     }
     return fields.build();
+  }
+
+  /**
+   * KV.PROOF. Only a client that has logged in gets the id of the cluster. The proof covers the address, so another
+   * server cannot pass on that of a node.
+   */
+  public RespValue proof(Bytes nonce, LocalEnd end) {
+    var current = view.get();
+    if (!current.isFormed()) {
+      return NOT_FORMED;
+    }
+    var self = current.self();
+    try {
+      var mac = Mac.getInstance(HMAC);
+      mac.init(new SecretKeySpec(Bytes.of(clusterId(current)).array(), HMAC));
+      mac.update(Bytes.of(NodeNames.host(self, self, end) + " " + self.clientPort() + " ").array());
+      return RespValue.bulk(HexFormat.of().formatHex(mac.doFinal(nonce.array())));
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("each Java has " + HMAC, missing);
+    }
+  }
+
+  private static String clusterId(ClusterView current) {
+    return Long.toHexString(current.ring().cluster());
   }
 
   /** The version is a hash, so it is the same at all nodes that have the same view. */
