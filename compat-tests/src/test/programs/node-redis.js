@@ -42,7 +42,7 @@ async function main() {
   for (const key of scanned) {
     await cluster.del(key);
   }
-  console.log(JSON.stringify({ failed, size, scanned: scanned.length, different: new Set(scanned).size }));
+  console.log(JSON.stringify({ failed, size, different: new Set(scanned).size }));
   process.exit(0);
 }
 

@@ -29,7 +29,7 @@ def main(addresses, prefix, count):
     scanned = list(cluster.scan_iter(match=f"{prefix}:*", count=50, target_nodes=RedisCluster.PRIMARIES))
     for key in scanned:
         cluster.delete(key)
-    print(json.dumps({"failed": failed, "size": size, "scanned": len(scanned), "different": len(set(scanned))}))
+    print(json.dumps({"failed": failed, "size": size, "different": len(set(scanned))}))
 
 
 main(*sys.argv[1:])

@@ -35,10 +35,9 @@ public enum ClusterWork {
    *
    * @param failed the keys that could not be written and read again, each followed by a space and the reason
    * @param size the number of keys, as the client adds it up
-   * @param scanned the number of keys that a scan of the cluster returned
-   * @param different the number of different keys among these
+   * @param different the number of different keys that a scan of the cluster returned
    */
-  public record Summary(List<String> failed, long size, long scanned, long different) {}
+  public record Summary(List<String> failed, long size, long different) {}
 
   ClusterWork(ClientKind kind) {
     this.kind = kind;
@@ -92,7 +91,7 @@ public enum ClusterWork {
     }
     var told = new JsonObject(ended.out().lines().toList().getLast());
     return new Summary(told.getJsonArray("failed").stream().map(String.class::cast).toList(), told.getLong("size"),
-        told.getLong("scanned"), told.getLong("different"));
+        told.getLong("different"));
   }
 
   private Summary runHere(List<Integer> ports, String prefix, int keys) {
@@ -112,7 +111,7 @@ public enum ClusterWork {
       long size = client.dbSize();
       var scanned = client.scan(prefix + ":*");
       scanned.forEach(key -> client.del(KeyValueClient.bytes(key)));
-      return new Summary(failed, size, scanned.size(), new HashSet<>(scanned).size());
+      return new Summary(failed, size, new HashSet<>(scanned).size());
     }
   }
 
