@@ -7,7 +7,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.compiler.release>25</maven.compiler.release>
-    <!-- Quarkus 3 runs on Vert.x 4, so it needs the shaded jars. -->
+    <!-- Quarkus chooses its own Vert.x, so it needs the shaded jars. -->
     <quarkus.version>4.0.2.1</quarkus.version>
     <torc.version>0.7.0-SNAPSHOT</torc.version>
     <!-- The nodes in the tests load RocksDB. -->
@@ -16,7 +16,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <groupId>io.quarkus</groupId>
+        <groupId>io.quarkus.platform</groupId>
         <artifactId>quarkus-bom</artifactId>
         <version>${quarkus.version}</version>
         <type>pom</type>
