@@ -166,6 +166,9 @@ class AdmissionTest {
       assertThatThrownBy(() -> udp.receive(new DatagramPacket(new byte[2000], 2000))).hasMessageContaining("timed out");
     }
     nodes.stop("c");
+    // While the last heartbeat of c spreads, a new process waits instead of taking its identity.
+    nodes.awaitUp("a", PASSWORD, 2);
+    nodes.awaitUp("b", PASSWORD, 2);
     DirectoryTree.delete(nodes.data("c"));
     assertThatThrownBy(() -> nodes.start("c", settings)).hasMessageContaining("this node has no password");
     nodes.start(nodes.config("c", settings).with(Credential.of("", PASSWORD)));
