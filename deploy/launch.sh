@@ -74,8 +74,9 @@ find_java() {
 # each java and jar. It also says which code to compile first (.aot). Java refuses such an archive beside an option
 # -Xshare.
 archive_path() {
-  local release kind=jsa
-  release=$(dirname "$(dirname "$(readlink -f "$java")")")/release
+  local real release kind=jsa
+  real=$(readlink -f "$java")
+  release=$(dirname "$(dirname "$real")")/release
   local more="${TORC_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
   if [[ $'\n'$(<"$options") != *$'\n'-Xshare* && $more != *-Xshare* ]]; then
     kind=aot
@@ -84,7 +85,7 @@ archive_path() {
     echo "${jar%/*}/torc.$kind"
     return
   fi
-  echo "${jar%/*}/torc-$({ echo "$java"; cat "$release" 2>/dev/null || true; } | cksum | cut -d ' ' -f 1).$kind"
+  echo "${jar%/*}/torc-$({ echo "$real"; cat "$release" 2>/dev/null || true; } | cksum | cut -d ' ' -f 1).$kind"
 }
 
 # Makes an archive of loaded classes, which saves a node a third of the work at its start. Nodes also start without it,
