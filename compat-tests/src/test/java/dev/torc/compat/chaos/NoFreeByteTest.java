@@ -12,8 +12,12 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Three nodes whose disks are filled to the last byte. */
+/**
+ * Three nodes whose disks are filled to the last byte. An error is definite only if the executor answers within 200 ms,
+ * because the request is sent again otherwise.
+ */
 @Tag("system")
+@Tag("alone")
 class NoFreeByteTest {
   private static final Duration LIMIT = Duration.ofSeconds(60);
   private static final List<Integer> ALL = List.of(0, 1, 2);
